@@ -17,7 +17,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
 /**
- * Repeats a revocation that a login with an earlier token has undone. Below {@link FeatureLevel#REVOCATIONS}, the state
+ * Repeats an administrator's revocation that a login with an earlier token has undone. Below {@link FeatureLevel#REVOCATIONS}, the state
  * machine applies every login. A revocation is recorded before it is submitted, and a login reads the records after its
  * own write, so a login that commits after a revocation always finds it.
  */
@@ -38,7 +38,7 @@ record LoginRepair(IdentityStore store, RevocationRecords revocations) {
                 .thenCompose(needed -> needed
                         ? write.get()
                                 .thenCompose(user -> repeatRemoval(login, user))
-                                .thenCompose(this::repeatWithdrawals)
+                                .thenCompose(user -> repeatWithdrawals(login, user))
                         : write.get());
     }
 
@@ -55,8 +55,9 @@ record LoginRepair(IdentityStore store, RevocationRecords revocations) {
         });
     }
 
-    private CompletionStage<UserInfo> repeatWithdrawals(UserInfo user) {
-        return revocations.findWithdrawnGrants(user).thenCompose(restored -> {
+    /** A login that writes nothing also needs this, because an earlier attempt may have committed after it timed out. */
+    CompletionStage<UserInfo> repeatWithdrawals(ExternalLogin login, UserInfo user) {
+        return revocations.findWithdrawnGrants(login, user).thenCompose(restored -> {
             if (restored.equals(ProviderGrants.NONE)) {
                 return CompletableFuture.completedFuture(user);
             }

@@ -6,7 +6,6 @@ import flare.metadata.FeatureLevel;
 import flare.metadata.Query;
 import flare.metadata.WorkerCursor;
 import flare.model.CanonicalId;
-import flare.model.user.Change;
 import flare.model.user.ExternalIdentity;
 import flare.model.user.ExternalLogin;
 import flare.model.user.ProviderGrants;
@@ -33,6 +32,8 @@ final class RevocationRecords {
 
     private static final String MILLIS = "millis";
     private static final String GENERATION = "generation";
+    /** Without an issue time, only a withdrawal that is this recent counts as concurrent with a login. */
+    private static final Duration MAX_OVERLAP = Duration.ofMinutes(5);
 
     private final IdentityStore store;
     private final CursorStore cursors;
@@ -63,24 +64,14 @@ final class RevocationRecords {
         return record(id, Kind.WITHDRAWAL, grants);
     }
 
-    /** Must complete before a login is submitted. Records the user's policies and groups that the login removes. */
-    CompletionStage<Void> recordWithdrawal(ExternalLogin login, UserInfo user) {
-        ProviderGrants held = user.providerGrants();
-        ProviderGrants removed = new ProviderGrants(
-                Change.between(held.policies(), login.policies()).remove(),
-                Change.between(held.groups(), login.groups()).remove());
-        if (removed.equals(ProviderGrants.NONE)) {
-            return done();
-        }
-        long issuedMillis = login.identity().issuedMillis();
-        boolean isDated = issuedMillis > 0 && login.source() != ExternalLogin.Source.UNDATED_TOKEN;
-        long millis = isDated ? issuedMillis : Math.max(clock.millis(), issuedMillis);
-        return areNeeded().thenCompose(needed -> needed ? withdrawnGrants.record(user.id(), removed, millis) : done());
-    }
-
-    /** Returns the user's grants that were withdrawn after the token that wrote the user's row was issued. */
-    CompletionStage<ProviderGrants> findWithdrawnGrants(UserInfo user) {
-        return withdrawnGrants.findSince(user.id(), user.providerGrants(), issuedInRow(user));
+    /** Returns the user's grants that an administrator has withdrawn since both this login's token and that of the row were issued. */
+    CompletionStage<ProviderGrants> findWithdrawnGrants(ExternalLogin login, UserInfo user) {
+        long issued = Math.max(login.identity().issuedMillis(), issuedInRow(user));
+        long since = issued > 0 ? issued : clock.millis() - MAX_OVERLAP.toMillis();
+        return cursors.read(withdrawnKey(account(user)))
+                .thenCompose(last -> last.number(MILLIS) < since
+                        ? CompletableFuture.completedFuture(ProviderGrants.NONE)
+                        : withdrawnGrants.findSince(user.id(), user.providerGrants(), since));
     }
 
     private CompletionStage<Void> record(CanonicalId id, Kind kind, ProviderGrants grants) {

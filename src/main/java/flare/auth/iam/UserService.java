@@ -227,12 +227,10 @@ public final class UserService {
         return unchangedLogins
                 .canSkip(login, user)
                 .thenCompose(canSkip -> canSkip
-                        ? unchangedLogins.skip(login, user)
-                        : unchangedLogins
-                                .prepareWrite(login, user)
-                                .thenCompose(prepared -> revocations
-                                        .recordWithdrawal(prepared, user)
-                                        .thenCompose(recorded -> logInExternal(prepared))));
+                        ? unchangedLogins
+                                .skip(login, user)
+                                .thenCompose(current -> loginRepair.repeatWithdrawals(login, current))
+                        : unchangedLogins.prepareWrite(login, user).thenCompose(this::logInExternal));
     }
 
     /** Returns the issue time of the token of the user's last login in milliseconds, or 0 if it is unknown. */

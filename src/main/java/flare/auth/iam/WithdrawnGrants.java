@@ -13,7 +13,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/** Stores when each policy and group was last withdrawn from a user, for {@link LoginRepair}. */
+/** Stores when an administrator last withdrew each policy and group from a user, for {@link LoginRepair}. */
 record WithdrawnGrants(CursorStore cursors) {
 
     private static final String MILLIS = "millis";
@@ -24,10 +24,7 @@ record WithdrawnGrants(CursorStore cursors) {
                         grants.policies().stream().map(policy -> key(user, policy)),
                         grants.groups().stream().map(group -> key(user, group)))
                 .toList()) {
-            all = all.thenCompose(previous -> cursors.read(key))
-                    .thenCompose(stored -> stored.number(MILLIS) < millis
-                            ? cursors.save(key, new WorkerCursor("", Map.of(MILLIS, millis)))
-                            : CompletableFuture.allOf());
+            all = all.thenCompose(previous -> cursors.save(key, new WorkerCursor("", Map.of(MILLIS, millis))));
         }
         return all;
     }
@@ -42,7 +39,7 @@ record WithdrawnGrants(CursorStore cursors) {
         CompletionStage<Set<N>> result = CompletableFuture.completedFuture(new HashSet<>());
         for (N name : names) {
             result = result.thenCombine(cursors.read(key.apply(name)), (found, stored) -> {
-                if (stored.number(MILLIS) >= Math.max(1, millis)) {
+                if (stored.number(MILLIS) >= millis) {
                     found.add(name);
                 }
                 return found;

@@ -12,6 +12,8 @@ import flare.metadata.InMemoryMetadata;
 import flare.metadata.Metadata;
 import flare.metadata.rows.Replica;
 import flare.model.user.Change;
+import flare.model.user.ExternalIdentity;
+import flare.model.user.ExternalLogin;
 import flare.model.user.GroupName;
 import flare.model.user.PolicyName;
 import flare.model.user.ProviderGrants;
@@ -20,6 +22,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -94,16 +97,47 @@ class ConcurrentRevocationTest extends ProviderFixture {
         assertThat(storedGrants()).isEqualTo(user.providerGrants());
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void aLateLoginDoesNotRestoreWhatANewerLoginRemoved(boolean inBrowser) {
+    @Test
+    void overlappingLoginsLeaveTheGroupsOfOneToken() {
         CompletionStage<UserInfo> login = startDelayedLogin(newTokenWithName());
-        Providers.Verified newer = newToken(List.of("dev"));
-        await(inBrowser ? new ExternalUsers(users).logIn(newer) : new ExternalUsers(users).logInWithToken(newer));
+        logIn(newToken(List.of("dev")));
         loginCommit.complete(null);
 
-        assertThat(await(login).groups()).containsExactly(DEVS);
-        assertThat(storedGrants().groups()).containsExactly(DEVS);
+        assertThat(await(login).groups())
+                .isEqualTo(initialLevel < FeatureLevel.REVOCATIONS ? Set.of(ADMINS, DEVS) : Set.of(DEVS));
+    }
+
+    @Test
+    void aRetryRepairsALoginThatCommittedAfterItFailed() {
+        List<Command<?>> late = new ArrayList<>();
+        Metadata failing = new ForwardingMetadata(() -> metadata) {
+            @Override
+            public <R> CompletionStage<R> submit(Command<R> command, Duration limit) {
+                late.add(command);
+                return CompletableFuture.failedFuture(new IOException("The outcome is unknown"));
+            }
+        };
+        Providers.Verified token = newTokenWithName();
+        assertThat(new ExternalUsers(service(failing)).logInWithToken(token)).failsWithin(Duration.ofSeconds(30));
+        await(withdraw());
+        late.forEach(command -> await(metadata.submit(command)));
+
+        assertThat(logIn(token).providerGrants()).isEqualTo(REMAINING);
+    }
+
+    @Test
+    void keepsAGroupThatALoginThroughAnOlderVersionRestored() {
+        await(withdraw());
+        Providers.Verified token = newTokenWithName();
+        ExternalIdentity origin = user.origin().orElseThrow();
+        await(users.logInExternal(new ExternalLogin(
+                user.profile(),
+                new ExternalIdentity(origin.provider(), origin.subject(), Map.of()),
+                Set.of(),
+                Set.of(ADMINS, DEVS))));
+        clock.move(Duration.ofMinutes(6));
+
+        assertThat(logIn(token).groups()).contains(ADMINS);
     }
 
     @Test
