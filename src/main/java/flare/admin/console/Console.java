@@ -117,10 +117,11 @@ public final class Console {
                 || (target.equals("/") && isFromAddressBar(request));
     }
 
+    /** Does not look for {@code text/html}, which Java's HttpURLConnection also sends by default. */
     private static boolean isFromAddressBar(HttpRequest request) {
         return request.method().equals(HttpMethods.GET)
                 && request.getHeader("Accept")
-                        .filter(accept -> accept.value().startsWith("text/html"))
+                        .filter(accept -> accept.value().contains("application/xhtml+xml"))
                         .isPresent();
     }
 

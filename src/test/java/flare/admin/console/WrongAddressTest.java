@@ -25,10 +25,12 @@ class WrongAddressTest {
         try (Flare flare = ConsoleServer.withKeys(directory, "")) {
             Page page = new Browser().page(flare.admin(), ROOT_KEY).from("none");
 
-            Browser.Response response = page.send("GET", "/", Map.of("Accept", "text/html,*/*;q=0.8"), "");
+            Browser.Response response =
+                    page.send("GET", "/", Map.of("Accept", "text/html,application/xhtml+xml,*/*;q=0.8"), "");
             assertThat(response.status()).isEqualTo(302);
             assertThat(response.header("Location")).isEqualTo("console/");
-            assertThat(page.send("GET", "/", Map.of("Accept", "*/*"), "").status())
+            assertThat(page.send("GET", "/", Map.of("Accept", "text/html, image/gif, */*; q=.2"), "")
+                            .status())
                     .isEqualTo(404);
         }
     }
