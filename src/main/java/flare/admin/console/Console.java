@@ -117,7 +117,7 @@ public final class Console {
                 || (target.equals("/") && isFromAddressBar(request));
     }
 
-    /** Does not look for {@code text/html}, which Java's HttpURLConnection also sends by default. */
+    /** Detects browser navigation by the XHTML media type, because Java's HttpURLConnection also accepts {@code text/html}. */
     private static boolean isFromAddressBar(HttpRequest request) {
         return request.method().equals(HttpMethods.GET)
                 && request.getHeader("Accept")

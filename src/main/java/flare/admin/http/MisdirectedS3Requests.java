@@ -8,7 +8,7 @@ import org.apache.pekko.http.javadsl.model.StatusCodes;
 import org.apache.pekko.http.javadsl.server.Directives;
 import org.apache.pekko.http.javadsl.server.Route;
 
-/** Tells an S3 client that it uses the wrong port. The error is in S3's format, because clients do not show any other. */
+/** Handles S3 requests that were sent to the admin port by mistake. The error is in S3's XML format so that clients display it. */
 final class MisdirectedS3Requests {
 
     private static final Pattern ADMIN_PATH = Pattern.compile("/(admin|metrics)(/.*)?");
@@ -20,7 +20,7 @@ final class MisdirectedS3Requests {
 
     private MisdirectedS3Requests() {}
 
-    /** Leaves all other requests to later routes. */
+    /** Responds with 400 to a signed S3 request outside the admin API's paths. Other requests continue to the next route. */
     static Route route(HttpRequest request) {
         return isSigned(request) && !ADMIN_PATH.matcher(request.getUri().path()).matches()
                 ? Directives.complete(HttpResponse.create()

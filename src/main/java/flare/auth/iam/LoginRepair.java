@@ -24,8 +24,8 @@ import java.util.function.Supplier;
 record LoginRepair(IdentityStore store, RevocationRecords revocations) {
 
     /**
-     * Runs a login, and returns the repaired user. Fails with PRECONDITION_FAILED if the token is not newer than the
-     * removal of its user.
+     * Submits a login, repeats any revocation that it has undone, and returns the resulting user. Fails with
+     * PRECONDITION_FAILED if the user was removed after the token was issued.
      *
      * @param write submits the login, and then reads the user
      */
@@ -55,7 +55,7 @@ record LoginRepair(IdentityStore store, RevocationRecords revocations) {
         });
     }
 
-    /** A login that writes nothing also needs this, because an earlier attempt may have committed after it timed out. */
+    /** Removes restored grants. Skipped logins also call this, because an earlier attempt may have committed after its timeout. */
     CompletionStage<UserInfo> repeatWithdrawals(ExternalLogin login, UserInfo user) {
         return revocations.findWithdrawnGrants(login, user).thenCompose(restored -> {
             if (restored.equals(ProviderGrants.NONE)) {

@@ -64,7 +64,10 @@ final class RevocationRecords {
         return record(id, Kind.WITHDRAWAL, grants);
     }
 
-    /** Returns the user's grants that an administrator has withdrawn since both this login's token and that of the row were issued. */
+    /**
+     * Returns the grants that the user still holds although an administrator withdrew them. A withdrawal is ignored if it
+     * is older than this login's token or the token that last updated the user.
+     */
     CompletionStage<ProviderGrants> findWithdrawnGrants(ExternalLogin login, UserInfo user) {
         long issued = Math.max(login.identity().issuedMillis(), issuedInRow(user));
         long since = issued > 0 ? issued : clock.millis() - MAX_OVERLAP.toMillis();

@@ -29,7 +29,7 @@ record WithdrawnGrants(CursorStore cursors) {
         return all;
     }
 
-    /** Returns those of the grants that were withdrawn at or after the given time. */
+    /** Returns the subset of {@code grants} that was withdrawn at or after the given time. */
     CompletionStage<ProviderGrants> findSince(CanonicalId user, ProviderGrants grants, long millis) {
         return findSince(grants.policies(), policy -> key(user, policy), millis)
                 .thenCombine(findSince(grants.groups(), group -> key(user, group), millis), ProviderGrants::new);
