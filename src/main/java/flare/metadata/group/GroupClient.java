@@ -126,6 +126,24 @@ final class GroupClient implements Closeable {
         return view;
     }
 
+    /** Waits until the leader's configuration is committed and no change is in progress. Returns empty after a timeout. */
+    Optional<GroupView> fetchStableView() {
+        long deadline = System.nanoTime() + TRANSFER_TIMEOUT.toNanos();
+        do {
+            GroupView view = pollForLeader(deadline);
+            try {
+                if (view.knowsLags() && !view.isChanging()) {
+                    // Ratis accepts this request only for a committed configuration, and appends no entry for it.
+                    setMembers(view, view.voters(), view.listeners());
+                    return Optional.of(view);
+                }
+            } catch (IOException e) {
+                LOG.debug("The Raft configuration is not stable yet", e);
+            }
+        } while (System.nanoTime() < deadline);
+        return Optional.empty();
+    }
+
     GroupView pollForLeader(long deadline) {
         GroupView view;
         do {

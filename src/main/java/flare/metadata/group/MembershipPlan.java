@@ -93,15 +93,22 @@ record MembershipPlan(List<List<String>> steps, List<String> listeners) {
         return new MembershipPlan(SingleVoterChanges.toward(voters, members, executor), listeners);
     }
 
-    /** Returns a request to remove the remaining peers, or empty if the removal has not started or is complete. */
-    Optional<RaftChange.Remove> remainder(RaftChange.Remove remove, List<RaftPeerView> before, List<RaftPeerView> now) {
+    /**
+     * Returns a request for the part of this plan that has not taken effect, or empty if the plan is complete.
+     *
+     * @param before the members from which this plan was made
+     */
+    Optional<RaftChange> remainder(boolean allowEven, List<RaftPeerView> before, List<RaftPeerView> now) {
         List<String> leaving =
                 without(without(before.stream().map(RaftPeerView::id).toList(), goal()), listeners);
-        List<String> remaining =
+        List<String> toRemove =
                 now.stream().map(RaftPeerView::id).filter(leaving::contains).toList();
-        return remaining.isEmpty() || remaining.size() == leaving.size()
-                ? Optional.empty()
-                : Optional.of(new RaftChange.Remove(remaining, remove.even()));
+        List<String> toAdd = without(without(goal(), ids(before, true)), ids(now, true));
+        if (!toAdd.isEmpty()) {
+            // A plan that adds voters replaces at most one.
+            return Optional.of(new RaftChange.Add(toAdd, toRemove.stream().findFirst(), allowEven));
+        }
+        return toRemove.isEmpty() ? Optional.empty() : Optional.of(new RaftChange.Remove(toRemove, allowEven));
     }
 
     /**
@@ -128,10 +135,13 @@ record MembershipPlan(List<List<String>> steps, List<String> listeners) {
         List<String> added = without(now, before);
         List<String> leaving = without(now, goal);
         String voting = "The voters are now: " + String.join(", ", now);
+        if (!goal.containsAll(added) || missing.stream().anyMatch(before::contains)) {
+            return voting + ". Another change has also affected them";
+        }
         if (missing.isEmpty() && !leaving.isEmpty()) {
             return voting + ". To continue, run 'flare raft remove " + String.join(" ", leaving) + even(goal) + "'";
         }
-        boolean halfWay = !added.isEmpty() && !missing.isEmpty() && leaving.size() <= 1 && before.containsAll(leaving);
+        boolean halfWay = !added.isEmpty() && !missing.isEmpty() && leaving.size() <= 1;
         if (!halfWay) {
             return voting + (missing.isEmpty() ? ", as requested" : "");
         }

@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.apache.ratis.protocol.exceptions.LeaderNotReadyException;
 import org.apache.ratis.protocol.exceptions.NotLeaderException;
@@ -28,6 +29,8 @@ final class RequestedChanges {
     /** The time to wait for a leader election or another membership change to finish. */
     private static final Duration STEP_TIMEOUT = Duration.ofSeconds(30);
 
+    private static final int MAX_PLANS = 10;
+
     private final GroupClient client;
     private final String ownId;
 
@@ -42,15 +45,13 @@ final class RequestedChanges {
                     "Adding the Raft peers {}{}",
                     add.peers(),
                     add.replaced().map(old -> ", replacing " + old).orElse(""));
-            GroupView view = client.fetchLeaderView();
-            MembershipPlan plan = MembershipPlan.of(add, view.views());
-            apply(plan, view);
-            if (plan.goal().size() > 1) {
-                client.changeLeader(plan.goal());
+            List<String> voters = changeMembers(add, client.fetchLeaderView());
+            if (voters.size() > 1) {
+                client.changeLeader(voters);
             }
         } else if (change instanceof Remove remove) {
             LOG.info("Removing the Raft peers {}", remove.peers());
-            remove(remove, client.fetchLeaderView());
+            changeMembers(remove, client.fetchLeaderView());
         } else if (change instanceof Transfer transfer) {
             LOG.info("Transferring Raft leadership to {}", transfer.to().orElse("another voter"));
             transfer(client.fetchLeaderView(), transfer);
@@ -75,26 +76,44 @@ final class RequestedChanges {
         }
     }
 
-    /** Plans again after a partial removal, because a process with local peers may promote a listener between two steps. */
-    private void remove(Remove remove, GroupView view) {
-        MembershipPlan plan = MembershipPlan.of(remove, view.views(), ownId);
+    /**
+     * Adds or removes peers, and returns the resulting voters. Processes join and promote listeners at any time, so the
+     * rest of the request is planned and checked again if the members no longer match {@code seen}.
+     */
+    List<String> changeMembers(RaftChange change, GroupView seen) {
+        MembershipPlan plan = plan(change, seen);
+        GroupView view = seen;
         try {
-            apply(plan, view);
-        } catch (FlareException e) {
-            GroupView now = client.fetchView();
-            if (now.leader().isEmpty()) {
-                throw e;
+            for (int attempt = 1; ; attempt++) {
+                try {
+                    applySteps(plan, view);
+                    return plan.goal();
+                } catch (FlareException e) {
+                    GroupView now = client.fetchStableView().orElseThrow(() -> e);
+                    if (attempt == MAX_PLANS || now.hasMembers(view.voterIds(), view.listenerIds())) {
+                        throw e;
+                    }
+                    Optional<RaftChange> rest = plan.remainder(allowsEven(change), view.views(), now.views());
+                    if (rest.isEmpty()) {
+                        return now.voterIds();
+                    }
+                    plan = plan(rest.get(), now);
+                    view = now;
+                }
             }
-            remove(plan.remainder(remove, view.views(), now.views()).orElseThrow(() -> e), now);
+        } catch (FlareException e) {
+            throw new FlareException(e.fault(), e.getMessage() + ". " + describeProgress(plan, view), e);
         }
     }
 
-    private void apply(MembershipPlan plan, GroupView seen) {
-        try {
-            applySteps(plan, seen);
-        } catch (FlareException e) {
-            throw new FlareException(e.fault(), e.getMessage() + ". " + describeProgress(plan, seen), e);
-        }
+    private MembershipPlan plan(RaftChange change, GroupView view) {
+        return change instanceof Add add
+                ? MembershipPlan.of(add, view.views())
+                : MembershipPlan.of((Remove) change, view.views(), ownId);
+    }
+
+    private static boolean allowsEven(RaftChange change) {
+        return change instanceof Add add ? add.even() : ((Remove) change).even();
     }
 
     /** Describes the voters after a failed change. A partly applied change may leave an even number of voters. */

@@ -152,13 +152,22 @@ class MembershipPlanTest {
         voters("a", "b", "c", "d", "e");
         MembershipPlan plan = MembershipPlan.of(remove("d", "e"), members, "a");
         List<RaftPeerView> before = List.copyOf(members);
-        assertThat(plan.remainder(remove("d", "e"), before, members)).isEmpty();
+        assertThat(plan.remainder(false, before, members)).contains(remove("d", "e"));
 
         // Another operator removes c after the first step.
         members.removeIf(peer -> List.of("c", "d").contains(peer.id()));
-        Remove rest = plan.remainder(remove("d", "e"), before, members).orElseThrow();
+        Remove rest = (Remove) plan.remainder(false, before, members).orElseThrow();
         assertThat(rest.peers()).containsExactly("e");
         refused(() -> MembershipPlan.of(rest, members, "a"), "would leave 2 voters");
+    }
+
+    @Test
+    void neverAdvisesUndoingAConcurrentChange() {
+        List<String> before = List.of("a", "b", "c", "d", "e");
+        List<String> goal = List.of("a", "b", "c");
+
+        assertThat(MembershipPlan.describeProgress(before, List.of("a", "b", "c", "e", "promoted"), goal))
+                .isEqualTo("The voters are now: a, b, c, e, promoted. Another change has also affected them");
     }
 
     @Test
@@ -175,7 +184,7 @@ class MembershipPlanTest {
         assertThat(MembershipPlan.describeProgress(List.of("a"), List.of("a"), List.of("a", "b", "c")))
                 .isEqualTo("The voters are now: a");
         assertThat(MembershipPlan.describeProgress(List.of("a", "b"), List.of("b", "x"), List.of("a", "b", "c")))
-                .isEqualTo("The voters are now: b, x");
+                .isEqualTo("The voters are now: b, x. Another change has also affected them");
         assertThat(MembershipPlan.describeProgress(List.of("a"), List.of("a", "b", "c"), List.of("a", "c", "b")))
                 .isEqualTo("The voters are now: a, b, c, as requested");
     }

@@ -136,6 +136,30 @@ class MembershipTest {
     }
 
     @Test
+    void plansAChangeAgainIfTheMembersChangeBeforeItsFirstStep() throws Exception {
+        cluster.start("a");
+        String b = join("b");
+        String c = join("c");
+        GroupClient client = ((GroupAdmin) metadata("a").peers()).client();
+        RequestedChanges changes = new RequestedChanges(client, "a");
+        GroupView outdated = client.fetchLeaderView();
+        String d = join("d");
+
+        changes.changeMembers(new Add(List.of(b), Optional.empty(), true), outdated);
+        assertThat(voters("a")).containsExactlyInAnyOrder("a", b);
+        changes.changeMembers(new Add(List.of(b, c), Optional.empty(), false), outdated);
+        assertThat(voters("a")).containsExactlyInAnyOrder("a", b, c);
+
+        // The peer is a listener in the outdated view, and a voter now.
+        assertThatThrownBy(() -> changes.changeMembers(new Remove(List.of(c), false), outdated))
+                .hasMessageContaining("would leave 2 voters");
+        for (int repetition = 0; repetition < 2; repetition++) {
+            changes.changeMembers(new Remove(List.of(c), true), outdated);
+            assertThat(peers("a")).extracting(RaftPeerView::id).containsExactlyInAnyOrder("a", b, d);
+        }
+    }
+
+    @Test
     @Tag("full")
     void aLeaderShrinksTheGroupToOneVoterAlthoughItLeavesInTheFirstStep() throws Exception {
         cluster.close();
