@@ -118,7 +118,7 @@ public final class RaftTransport {
                         // Replies pass the interceptors in this order, so DurableReplies sees the adjusted ones.
                         .intercept(new RepeatedEntries(division))
                         .intercept(new DurableReplies(isDurable, voter::sync))
-                        .intercept(new VoteInterceptor(voter)));
+                        .intercept(new VoteInterceptor(voter, new PreVotes(division))));
         return parameters;
     }
 

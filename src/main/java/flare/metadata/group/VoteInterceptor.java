@@ -1,6 +1,7 @@
 package flare.metadata.group;
 
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicReference;
 import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.proto.grpc.RaftServerProtocolServiceGrpc;
@@ -13,7 +14,8 @@ import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
 import org.apache.ratis.thirdparty.io.grpc.Status;
 
 /**
- * Lets the peer abstain from an election, change a vote request before Ratis decides on it, or withhold its vote.
+ * Lets the peer abstain from an election, change a vote request before Ratis decides on it, withhold its vote, or
+ * correct a pre-vote.
  *
  * <p>A listener must abstain, as if it were stopped. In Ratis 3.3.0, a listener votes against every candidate. If a sole
  * voter crashes while it promotes a listener, that vote would keep it from ever being elected again.
@@ -24,9 +26,11 @@ final class VoteInterceptor implements ServerInterceptor {
             RaftServerProtocolServiceGrpc.getRequestVoteMethod().getFullMethodName();
 
     private final RaftTransport.Voter voter;
+    private final PreVotes preVotes;
 
-    VoteInterceptor(RaftTransport.Voter voter) {
+    VoteInterceptor(RaftTransport.Voter voter, PreVotes preVotes) {
         this.voter = voter;
+        this.preVotes = preVotes;
     }
 
     @Override
@@ -39,26 +43,30 @@ final class VoteInterceptor implements ServerInterceptor {
             call.close(Status.FAILED_PRECONDITION.withDescription("A listener does not vote"), new Metadata());
             return new ServerCall.Listener<>() {};
         }
-        AtomicBoolean preVote = new AtomicBoolean();
+        AtomicReference<RequestVoteRequestProto> adjusted = new AtomicReference<>();
         ServerCall<Q, A> confirming = new SimpleForwardingServerCall<>(call) {
             @Override
+            @SuppressWarnings("unchecked") // The method's name determines the type of its replies.
             public void sendMessage(A message) {
                 RequestVoteReplyProto reply = (RequestVoteReplyProto) message;
-                if (!preVote.get() && reply.getServerReply().getSuccess() && !voter.confirm(reply.getTerm())) {
+                RequestVoteRequestProto request = Objects.requireNonNull(adjusted.get());
+                if (request.getPreVote()) {
+                    reply = preVotes.correct(request, reply);
+                } else if (reply.getServerReply().getSuccess() && !voter.confirm(reply.getTerm())) {
                     throw Status.UNAVAILABLE
                             .withDescription("The voter's own election has not ended")
                             .asRuntimeException();
                 }
-                super.sendMessage(message);
+                super.sendMessage((A) reply);
             }
         };
         return new SimpleForwardingServerCallListener<>(next.startCall(confirming, headers)) {
             @Override
             @SuppressWarnings("unchecked") // The method's name determines the type of its requests.
             public void onMessage(Q message) {
-                RequestVoteRequestProto request = (RequestVoteRequestProto) message;
-                preVote.set(request.getPreVote());
-                super.onMessage((Q) voter.adjust(request));
+                RequestVoteRequestProto request = voter.adjust((RequestVoteRequestProto) message);
+                adjusted.set(request);
+                super.onMessage((Q) request);
             }
         };
     }

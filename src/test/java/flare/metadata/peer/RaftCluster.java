@@ -46,6 +46,8 @@ public final class RaftCluster implements AutoCloseable {
 
     public long snapshotEntries = 100_000;
     public Duration joinSilence = Duration.ofSeconds(60);
+    public Duration electionMin = Duration.ofMillis(300);
+    public Duration electionMax = ELECTION_MAX;
 
     public RaftCluster(Path root, int size) {
         this(root, size, size > 1);
@@ -172,8 +174,8 @@ public final class RaftCluster implements AutoCloseable {
                 peers,
                 joining.containsKey(peer),
                 false,
-                Duration.ofMillis(300),
-                ELECTION_MAX,
+                electionMin,
+                electionMax,
                 Duration.ofSeconds(2),
                 joinSilence,
                 100_000,
