@@ -127,14 +127,13 @@ final class GroupClient implements Closeable {
     }
 
     /** Waits until the leader's configuration is committed and no change is in progress. Returns empty after a timeout. */
-    Optional<GroupView> fetchStableView() {
-        long deadline = System.nanoTime() + TRANSFER_TIMEOUT.toNanos();
+    Optional<GroupView> fetchStableView(Duration timeout) {
+        long deadline = System.nanoTime() + timeout.toNanos();
         do {
             GroupView view = pollForLeader(deadline);
             try {
                 if (view.knowsLags() && !view.isChanging()) {
-                    // Ratis accepts this request only for a committed configuration, and appends no entry for it.
-                    setMembers(view, view.voters(), view.listeners());
+                    requireCommitted(view);
                     return Optional.of(view);
                 }
             } catch (IOException e) {
@@ -142,6 +141,11 @@ final class GroupClient implements Closeable {
             }
         } while (System.nanoTime() < deadline);
         return Optional.empty();
+    }
+
+    /** Requests no change. Ratis accepts that only for a committed configuration, and appends no entry for it. */
+    void requireCommitted(GroupView view) throws IOException {
+        setMembers(view, view.voters(), view.listeners());
     }
 
     GroupView pollForLeader(long deadline) {

@@ -17,7 +17,8 @@ import org.apache.ratis.server.protocol.TermIndex;
  * leader, and then rejects other candidates because that leader seems to be alive. A candidate whose log is too short to
  * win can thus repeatedly block the only one that can win.
  *
- * <p>A pre-vote only permits an election. Ratis alone decides on the votes in that election.
+ * <p>A pre-vote only permits an election. Ratis alone decides on the votes in that election. A heartbeat that
+ * arrives during a grant can be missed, which at worst causes a needless election.
  */
 final class PreVotes {
 

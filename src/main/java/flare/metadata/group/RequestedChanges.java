@@ -14,6 +14,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.apache.ratis.protocol.exceptions.LeaderNotReadyException;
+import org.apache.ratis.protocol.exceptions.LeaderSteppingDownException;
 import org.apache.ratis.protocol.exceptions.NotLeaderException;
 import org.apache.ratis.protocol.exceptions.ReconfigurationInProgressException;
 import org.apache.ratis.protocol.exceptions.TransferLeadershipException;
@@ -81,7 +82,8 @@ final class RequestedChanges {
      * rest of the request is planned and checked again if the members no longer match {@code seen}.
      */
     List<String> changeMembers(RaftChange change, GroupView seen) {
-        MembershipPlan plan = plan(change, seen);
+        MembershipPlan original = plan(change, seen);
+        MembershipPlan plan = original;
         GroupView view = seen;
         try {
             for (int attempt = 1; ; attempt++) {
@@ -89,7 +91,7 @@ final class RequestedChanges {
                     applySteps(plan, view);
                     return plan.goal();
                 } catch (FlareException e) {
-                    GroupView now = client.fetchStableView().orElseThrow(() -> e);
+                    GroupView now = client.fetchStableView(STEP_TIMEOUT).orElseThrow(() -> e);
                     if (attempt == MAX_PLANS || now.hasMembers(view.voterIds(), view.listenerIds())) {
                         throw e;
                     }
@@ -102,7 +104,7 @@ final class RequestedChanges {
                 }
             }
         } catch (FlareException e) {
-            throw new FlareException(e.fault(), e.getMessage() + ". " + describeProgress(plan, view), e);
+            throw new FlareException(e.fault(), e.getMessage() + ". " + describeProgress(original, seen), e);
         }
     }
 
@@ -119,8 +121,11 @@ final class RequestedChanges {
     /** Describes the voters after a failed change. A partly applied change may leave an even number of voters. */
     private String describeProgress(MembershipPlan plan, GroupView before) {
         GroupView now = client.fetchView();
-        return now.leader().isEmpty()
-                ? "There is no leader now; once there is one, 'flare raft status' shows the voters"
+        if (now.leader().isEmpty()) {
+            return "There is no leader now; once there is one, 'flare raft status' shows the voters";
+        }
+        return now.isChanging()
+                ? "A membership change is still in progress; 'flare raft status' shows the voters"
                 : MembershipPlan.describeProgress(before.voterIds(), now.voterIds(), plan.goal());
     }
 
@@ -153,7 +158,10 @@ final class RequestedChanges {
                 if (view.leader().isEmpty()) {
                     view = client.pollForLeader(deadline);
                 }
-                if (!view.hasMembers(voters, listeners)) {
+                if (view.hasMembers(voters, listeners)) {
+                    // An earlier attempt has appended the change, but a later leader could still discard it.
+                    client.requireCommitted(view);
+                } else {
                     view.requireMembersOf(decidedFor);
                     view = client.transferIfLeaderLeaves(view, leaders);
                     if (view.leader().isEmpty()) {
@@ -180,6 +188,7 @@ final class RequestedChanges {
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
             if (cause instanceof NotLeaderException
                     || cause instanceof LeaderNotReadyException
+                    || cause instanceof LeaderSteppingDownException
                     || cause instanceof ReconfigurationInProgressException
                     || cause instanceof TransferLeadershipException
                     || cause instanceof StatusRuntimeException) {

@@ -35,6 +35,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -157,6 +158,24 @@ class MembershipTest {
             changes.changeMembers(new Remove(List.of(c), true), outdated);
             assertThat(peers("a")).extracting(RaftPeerView::id).containsExactlyInAnyOrder("a", b, d);
         }
+    }
+
+    @Test
+    @Tag("full")
+    void aPromotionSucceedsOnlyOnceItIsCommitted() throws Exception {
+        cluster.start("a");
+        String b = join("b");
+        GroupClient client = ((GroupAdmin) metadata("a").peers()).client();
+        GroupView view = client.fetchLeaderView();
+        cluster.stop("b");
+
+        CompletableFuture<List<String>> promotion = CompletableFuture.supplyAsync(() ->
+                new RequestedChanges(client, "a").changeMembers(new Add(List.of(b), Optional.empty(), true), view));
+
+        assertThat(promotion)
+                .failsWithin(LIMIT.multipliedBy(2))
+                .withThrowableOfType(ExecutionException.class)
+                .withMessageNotContaining("as requested");
     }
 
     @Test

@@ -135,7 +135,7 @@ class RejoinTest {
                 DiskProcess b = new DiskProcess(root.resolve("b"), 2, settings.get(1));
                 DiskProcess c = new DiskProcess(root.resolve("c"), 3, settings.get(2))) {
             startTogether(a, b, c);
-            awaitFiveVoters(a, b, c);
+            awaitSettled(a, b, c);
             await().atMost(LIMIT)
                     .until(() -> c.peerOn(1)
                             .filter(FoundPeer.in(c.meta(1)).members()::containsKey)

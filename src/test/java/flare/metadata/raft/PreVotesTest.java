@@ -53,8 +53,8 @@ class PreVotesTest {
                         .isFalse();
                 assertThat(requests.wouldGrant("x", last)).as("not a member").isFalse();
 
-                // Ratis reports the time of the last message in milliseconds.
-                Thread.sleep(2);
+                // The leader's message must be measurably later than the grant.
+                Thread.sleep(200);
                 assertThat(requests.wouldGrant("c", append(requests, term, last)))
                         .as("the leader is back")
                         .isFalse();
