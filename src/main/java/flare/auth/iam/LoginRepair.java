@@ -35,11 +35,37 @@ record LoginRepair(IdentityStore store, RevocationRecords revocations) {
         }
         return revocations
                 .areNeeded()
-                .thenCompose(needed -> needed
-                        ? write.get()
-                                .thenCompose(user -> repeatRemoval(login, user))
-                                .thenCompose(user -> repeatWithdrawals(login, user))
-                        : write.get());
+                .thenCompose(
+                        needed -> needed ? write.get().thenCompose(user -> repeatRemoval(login, user)) : write.get())
+                .thenCompose(user -> repeatWithdrawals(login.identity().issuedMillis(), user));
+    }
+
+    /**
+     * Submits an administrator's change, and records the grants that it withdraws. If the change also adds grants, that
+     * record must follow the commit: after a failure, a login would otherwise remove a Deny without adding its replacement.
+     */
+    CompletionStage<Void> changeUser(IdentityCommand.ChangeUser change) {
+        CanonicalId id = change.user();
+        ProviderGrants removed =
+                new ProviderGrants(change.policies().remove(), change.groups().remove());
+        if (removed.equals(ProviderGrants.NONE)) {
+            return store.submit(change);
+        }
+        if (change.policies().add().isEmpty() && change.groups().add().isEmpty()) {
+            return revocations.recordWithdrawal(id, removed).thenCompose(recorded -> store.submit(change));
+        }
+        return revocations
+                .record(id, RevocationRecords.Kind.WITHDRAWAL)
+                .thenCompose(recorded -> store.submit(change))
+                .thenCompose(committed -> revocations.recordWithdrawal(id, removed))
+                // A login that committed in between has not seen the record.
+                .thenCompose(recorded -> store.read(new Query.GetUser(id)))
+                .thenCompose(found -> found.filter(user -> user.origin().isPresent())
+                        .map(user -> revocations
+                                .findLastLogin(user)
+                                .thenCompose(last -> repeatWithdrawals(last, user))
+                                .thenRun(() -> {}))
+                        .orElseGet(CompletableFuture::allOf));
     }
 
     private CompletionStage<UserInfo> repeatRemoval(ExternalLogin login, UserInfo user) {
@@ -55,9 +81,14 @@ record LoginRepair(IdentityStore store, RevocationRecords revocations) {
         });
     }
 
-    /** Removes restored grants. Skipped logins also call this, because an earlier attempt may have committed after its timeout. */
-    CompletionStage<UserInfo> repeatWithdrawals(ExternalLogin login, UserInfo user) {
-        return revocations.findWithdrawnGrants(login, user).thenCompose(restored -> {
+    /**
+     * Removes restored grants. Every token login calls this, at any feature level, because an earlier login may have
+     * committed after its timeout.
+     *
+     * @param issuedMillis the issue time of the newest known token, or 0
+     */
+    CompletionStage<UserInfo> repeatWithdrawals(long issuedMillis, UserInfo user) {
+        return revocations.findWithdrawnGrants(issuedMillis, user).thenCompose(restored -> {
             if (restored.equals(ProviderGrants.NONE)) {
                 return CompletableFuture.completedFuture(user);
             }

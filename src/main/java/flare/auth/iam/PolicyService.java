@@ -10,7 +10,6 @@ import flare.model.user.GroupName;
 import flare.model.user.NamedPolicy;
 import flare.model.user.PolicyHolders;
 import flare.model.user.PolicyName;
-import flare.model.user.ProviderGrants;
 import flare.model.user.UserName;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -102,11 +101,6 @@ public final class PolicyService {
      * NO_SUCH_POLICY or NO_SUCH_GROUP if a name to add does not exist.
      */
     public CompletionStage<Void> changeUser(CanonicalId user, Change<PolicyName> policies, Change<GroupName> groups) {
-        IdentityCommand change = new IdentityCommand.ChangeUser(user, policies, groups);
-        return policies.remove().isEmpty() && groups.remove().isEmpty()
-                ? store.submit(change)
-                : revocations
-                        .recordWithdrawal(user, new ProviderGrants(policies.remove(), groups.remove()))
-                        .thenCompose(recorded -> store.submit(change));
+        return new LoginRepair(store, revocations).changeUser(new IdentityCommand.ChangeUser(user, policies, groups));
     }
 }

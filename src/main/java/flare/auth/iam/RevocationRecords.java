@@ -66,10 +66,10 @@ final class RevocationRecords {
 
     /**
      * Returns the grants that the user still holds although an administrator withdrew them. A withdrawal is ignored if it
-     * is older than this login's token or the token that last updated the user.
+     * is older than {@code issuedMillis} or the token that last updated the user.
      */
-    CompletionStage<ProviderGrants> findWithdrawnGrants(ExternalLogin login, UserInfo user) {
-        long issued = Math.max(login.identity().issuedMillis(), issuedInRow(user));
+    CompletionStage<ProviderGrants> findWithdrawnGrants(long issuedMillis, UserInfo user) {
+        long issued = Math.max(issuedMillis, issuedInRow(user));
         long since = issued > 0 ? issued : clock.millis() - MAX_OVERLAP.toMillis();
         return cursors.read(withdrawnKey(account(user)))
                 .thenCompose(last -> last.number(MILLIS) < since
@@ -121,6 +121,19 @@ final class RevocationRecords {
                         : done());
     }
 
+    /**
+     * Records that a login has removed grants, so that no token up to that time restores them. The record is separate
+     * from that of an administrator's withdrawal, which it must not overwrite with an earlier time.
+     */
+    CompletionStage<Void> recordReducingLogin(UserInfo user, long issuedMillis) {
+        long millis = issuedMillis > 0 ? issuedMillis : clock.millis();
+        String key = reducedKey(account(user));
+        return cursors.read(key)
+                .thenCompose(last -> millis > last.number(MILLIS)
+                        ? cursors.save(key, new WorkerCursor("", Map.of(MILLIS, millis)))
+                        : done());
+    }
+
     CompletionStage<Long> findLastLogin(UserInfo user) {
         long inRow = issuedInRow(user);
         // An older version clears the time in the row, and its login may be newer than the record.
@@ -131,11 +144,14 @@ final class RevocationRecords {
 
     CompletionStage<TokenCutoffs> findCutoffs(String provider, String subject, Optional<UserInfo> user) {
         String account = user.map(RevocationRecords::account).orElse(account(provider, subject));
-        CompletionStage<WorkerCursor> withdrawal = cursors.read(withdrawnKey(account));
+        CompletionStage<Long> withdrawal = cursors.read(withdrawnKey(account))
+                .thenCombine(
+                        cursors.read(reducedKey(account)),
+                        (byAdmin, byLogin) -> Math.max(byAdmin.number(MILLIS), byLogin.number(MILLIS)));
         CompletionStage<WorkerCursor> end = cursors.read(endedKey(account));
         return upgradeTime
                 .read()
-                .thenCompose(upgrade -> end.thenCombine(withdrawal, (ended, withdrawn) -> {
+                .thenCompose(upgrade -> end.thenCombine(withdrawal, (ended, withdrawnMillis) -> {
                     long recordedMillis = Math.max(
                             ended.number(MILLIS),
                             user.map(UserInfo::sessionsEndedMillis).orElse(0L));
@@ -145,7 +161,7 @@ final class RevocationRecords {
                                     .orElse(upgrade.lastMillis()));
                     return new TokenCutoffs(
                             sessionMillis,
-                            Math.max(sessionMillis, Math.max(upgrade.lastMillis(), withdrawn.number(MILLIS))),
+                            Math.max(sessionMillis, Math.max(upgrade.lastMillis(), withdrawnMillis)),
                             recordedMillis > 0);
                 }));
     }
@@ -203,6 +219,10 @@ final class RevocationRecords {
 
     private static String withdrawnKey(String account) {
         return "withdrawn/" + account;
+    }
+
+    private static String reducedKey(String account) {
+        return "reduced/" + account;
     }
 
     private static String loginKey(UserInfo user) {

@@ -229,8 +229,14 @@ public final class UserService {
                 .thenCompose(canSkip -> canSkip
                         ? unchangedLogins
                                 .skip(login, user)
-                                .thenCompose(current -> loginRepair.repeatWithdrawals(login, current))
-                        : unchangedLogins.prepareWrite(login, user).thenCompose(this::logInExternal));
+                                .thenCompose(current -> loginRepair.repeatWithdrawals(
+                                        login.identity().issuedMillis(), current))
+                        : unchangedLogins.write(login, user, this::logInExternal));
+    }
+
+    /** Returns the user for a token that is older than the last login. Removes grants that the last login wrongly restored. */
+    public CompletionStage<UserInfo> logInSuperseded(UserInfo user, long lastLoginMillis) {
+        return loginRepair.repeatWithdrawals(lastLoginMillis, user);
     }
 
     /** Returns the issue time of the token of the user's last login in milliseconds, or 0 if it is unknown. */

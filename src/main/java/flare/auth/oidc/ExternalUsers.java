@@ -134,7 +134,7 @@ final class ExternalUsers {
     private CompletionStage<UserInfo> unlessSuperseded(
             ClaimMapping mapping, UserInfo user, Supplier<CompletionStage<UserInfo>> step) {
         return users.findLastLogin(user)
-                .thenCompose(last -> mapping.isOlderThan(last) ? CompletableFuture.completedFuture(user) : step.get());
+                .thenCompose(last -> mapping.isOlderThan(last) ? users.logInSuperseded(user, last) : step.get());
     }
 
     /** A login that grants too many policies or groups fails, but still removes those that it no longer grants. */

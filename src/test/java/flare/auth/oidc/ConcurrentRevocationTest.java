@@ -8,6 +8,7 @@ import flare.metadata.ClusterSettings;
 import flare.metadata.Command;
 import flare.metadata.FeatureLevel;
 import flare.metadata.ForwardingMetadata;
+import flare.metadata.IdentityCommand;
 import flare.metadata.InMemoryMetadata;
 import flare.metadata.Metadata;
 import flare.metadata.rows.Replica;
@@ -35,6 +36,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that a login that overlaps a revocation does not undo it, before and after an upgrade is finalized. */
@@ -107,8 +109,10 @@ class ConcurrentRevocationTest extends ProviderFixture {
                 .isEqualTo(initialLevel < FeatureLevel.REVOCATIONS ? Set.of(ADMINS, DEVS) : Set.of(DEVS));
     }
 
-    @Test
-    void aRetryRepairsALoginThatCommittedAfterItFailed() {
+    @ParameterizedTest
+    @CsvSource({"false, false", "false, true", "true, false", "true, true"})
+    void aRetryRepairsALoginThatCommittedAfterItFailed(boolean usesOlderToken, boolean upgrades) {
+        Providers.Verified older = newToken();
         List<Command<?>> late = new ArrayList<>();
         Metadata failing = new ForwardingMetadata(() -> metadata) {
             @Override
@@ -121,8 +125,69 @@ class ConcurrentRevocationTest extends ProviderFixture {
         assertThat(new ExternalUsers(service(failing)).logInWithToken(token)).failsWithin(Duration.ofSeconds(30));
         await(withdraw());
         late.forEach(command -> await(metadata.submit(command)));
+        if (upgrades) {
+            finishUpgrade();
+        }
 
-        assertThat(logIn(token).providerGrants()).isEqualTo(REMAINING);
+        assertThat(logIn(usesOlderToken ? older : token).providerGrants()).isEqualTo(REMAINING);
+    }
+
+    @Test
+    void aLoginDoesNotApplyHalfOfAFailedReplacement() {
+        Providers.Verified token = newToken();
+        assertThat(replaceAdminsWith(users, "mistyped")).failsWithin(Duration.ofSeconds(30));
+
+        assertThat(logIn(token).groups()).contains(ADMINS);
+    }
+
+    @Test
+    void aLateLoginDoesNotRestoreAReplacedGroup() {
+        CompletionStage<UserInfo> login = startDelayedLogin(newTokenWithName());
+        await(replaceAdminsWith(users, "readonly"));
+        loginCommit.complete(null);
+
+        assertThat(await(login).groups()).containsExactly(DEVS);
+    }
+
+    @Test
+    void aReplacementRepairsALoginThatCommitsRightAfterIt() {
+        CompletionStage<UserInfo> login = startDelayedLogin(newTokenWithName());
+        Metadata interleaved = new ForwardingMetadata(() -> metadata) {
+            @Override
+            public <R> CompletionStage<R> submit(Command<R> command, Duration limit) {
+                CompletionStage<R> committed = super.submit(command, limit);
+                if (!(command instanceof IdentityCommand.ChangeUser)) {
+                    return committed;
+                }
+                return committed.thenCompose(result -> {
+                    loginCommit.complete(null);
+                    return login.thenApply(done -> result);
+                });
+            }
+        };
+
+        await(replaceAdminsWith(service(interleaved), "readonly"));
+
+        assertThat(storedGrants().groups()).containsExactly(DEVS);
+    }
+
+    @Test
+    void aTokenDoesNotRestoreWhatATokenOfTheSameSecondRemoved() {
+        Providers.Verified first = newToken();
+        clock.move(Duration.ofSeconds(-1));
+        logIn(newToken(List.of("dev")));
+
+        assertThat(logIn(first).groups()).containsExactly(DEVS);
+        assertThat(logIn(newToken()).groups()).contains(ADMINS);
+    }
+
+    @Test
+    void aUsedTokenDoesNotRestoreAGroupIfTheProviderSendsNoIssueTimes() {
+        Providers.Verified first = undatedTokenOfAnotherPerson(List.of("adm", "dev"));
+        logIn(first);
+        logIn(undatedTokenOfAnotherPerson(List.of("dev")));
+
+        assertThat(logIn(first).groups()).containsExactly(DEVS);
     }
 
     @Test
@@ -275,6 +340,15 @@ class ConcurrentRevocationTest extends ProviderFixture {
                         user.id(),
                         Change.removing(Set.of(new PolicyName("readwrite"))),
                         Change.removing(Set.of(ADMINS)));
+    }
+
+    private CompletionStage<Void> replaceAdminsWith(UserService service, String policy) {
+        return service.policies()
+                .changeUser(user.id(), Change.adding(Set.of(new PolicyName(policy))), Change.removing(Set.of(ADMINS)));
+    }
+
+    private Providers.Verified undatedTokenOfAnotherPerson(List<String> groups) {
+        return await(providers.verify(mock.token(Map.of("sub", "another", "groups", groups))));
     }
 
     private ProviderGrants storedGrants() {
