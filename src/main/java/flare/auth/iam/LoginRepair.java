@@ -14,6 +14,7 @@ import flare.model.user.ProviderGrants;
 import flare.model.user.UserInfo;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -30,6 +31,11 @@ record LoginRepair(IdentityStore store, RevocationRecords revocations) {
      * @param write submits the login, and then reads the user
      */
     CompletionStage<UserInfo> around(ExternalLogin login, Supplier<CompletionStage<UserInfo>> write) {
+        if (login.source() == ExternalLogin.Source.BROWSER) {
+            // The provider has just confirmed these grants, even if its clock shows a time before their withdrawal.
+            return write.get()
+                    .thenCompose(user -> revocations.confirmGrants(user).thenApply(done -> user));
+        }
         if (!login.source().mayBeOutdated()) {
             return write.get();
         }
@@ -51,20 +57,35 @@ record LoginRepair(IdentityStore store, RevocationRecords revocations) {
         if (removed.equals(ProviderGrants.NONE)) {
             return store.submit(change);
         }
-        if (change.policies().add().isEmpty() && change.groups().add().isEmpty()) {
-            return revocations.recordWithdrawal(id, removed).thenCompose(recorded -> store.submit(change));
-        }
-        return revocations
-                .record(id, RevocationRecords.Kind.WITHDRAWAL)
-                .thenCompose(recorded -> store.submit(change))
-                .thenCompose(committed -> revocations.recordWithdrawal(id, removed))
-                // A login that committed in between has not seen the record.
-                .thenCompose(recorded -> store.read(new Query.GetUser(id)))
+        boolean onlyRemoves =
+                change.policies().add().isEmpty() && change.groups().add().isEmpty();
+        Function<UserInfo, CompletionStage<?>> recordGrants = user -> revocations.recordWithdrawnGrants(user, removed);
+        return revocations.areNeeded().thenCompose(needed -> {
+            if (needed && onlyRemoves) {
+                return ifExternal(id, recordGrants).thenCompose(recorded -> store.submit(change));
+            }
+            CompletionStage<Void> committed = revocations
+                    .record(id, RevocationRecords.Kind.WITHDRAWAL)
+                    .thenCompose(recorded -> store.submit(change));
+            if (!needed) {
+                return committed;
+            }
+            return committed
+                    .thenCompose(done -> ifExternal(id, recordGrants))
+                    // A login that committed in between has not seen the record.
+                    .thenCompose(recorded -> ifExternal(
+                            id,
+                            user -> revocations
+                                    .findLastLogin(user)
+                                    .thenCompose(last -> repeatWithdrawals(last, user))));
+        });
+    }
+
+    /** Runs the step if the user exists and belongs to an identity provider. */
+    private CompletionStage<Void> ifExternal(CanonicalId id, Function<UserInfo, CompletionStage<?>> step) {
+        return store.read(new Query.GetUser(id))
                 .thenCompose(found -> found.filter(user -> user.origin().isPresent())
-                        .map(user -> revocations
-                                .findLastLogin(user)
-                                .thenCompose(last -> repeatWithdrawals(last, user))
-                                .thenRun(() -> {}))
+                        .map(user -> step.apply(user).thenRun(() -> {}))
                         .orElseGet(CompletableFuture::allOf));
     }
 

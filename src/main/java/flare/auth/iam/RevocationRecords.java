@@ -38,6 +38,7 @@ final class RevocationRecords {
     private final IdentityStore store;
     private final CursorStore cursors;
     private final WithdrawnGrants withdrawnGrants;
+    private final ReducingLogins reducingLogins;
     private final UpgradeTime upgradeTime;
     private final InstantSource clock;
 
@@ -45,6 +46,7 @@ final class RevocationRecords {
         this.store = store;
         this.cursors = new CursorStore(store);
         this.withdrawnGrants = new WithdrawnGrants(cursors);
+        this.reducingLogins = new ReducingLogins(cursors);
         this.upgradeTime = upgradeTime;
         this.clock = clock;
     }
@@ -56,12 +58,22 @@ final class RevocationRecords {
 
     /** Must complete before the revocation is submitted, so that no token is accepted between the two. */
     CompletionStage<Void> record(CanonicalId id, Kind kind) {
-        return record(id, kind, ProviderGrants.NONE);
+        return store.read(new Query.GetUser(id))
+                .thenCompose(found -> found.map(user -> record(user, kind)).orElseGet(RevocationRecords::done));
     }
 
-    /** Works like {@link #record}, and also records which policies and groups the user loses. */
-    CompletionStage<Void> recordWithdrawal(CanonicalId id, ProviderGrants grants) {
-        return record(id, Kind.WITHDRAWAL, grants);
+    /** Records a withdrawal together with the grants that the user loses, regardless of the feature level. */
+    CompletionStage<Void> recordWithdrawnGrants(UserInfo user, ProviderGrants grants) {
+        return findLastLogin(user).thenCompose(issued -> {
+            long millis = Math.max(clock.millis(), issued);
+            return save(user, Kind.WITHDRAWAL, millis)
+                    .thenCompose(saved -> withdrawnGrants.record(user.id(), grants, millis));
+        });
+    }
+
+    /** Marks the user's current grants as no longer withdrawn. */
+    CompletionStage<Void> confirmGrants(UserInfo user) {
+        return findWithdrawnSince(user, 1).thenCompose(grants -> withdrawnGrants.record(user.id(), grants, 0));
     }
 
     /**
@@ -70,20 +82,17 @@ final class RevocationRecords {
      */
     CompletionStage<ProviderGrants> findWithdrawnGrants(long issuedMillis, UserInfo user) {
         long issued = Math.max(issuedMillis, issuedInRow(user));
-        long since = issued > 0 ? issued : clock.millis() - MAX_OVERLAP.toMillis();
+        return findWithdrawnSince(user, issued > 0 ? issued : clock.millis() - MAX_OVERLAP.toMillis());
+    }
+
+    private CompletionStage<ProviderGrants> findWithdrawnSince(UserInfo user, long since) {
         return cursors.read(withdrawnKey(account(user)))
                 .thenCompose(last -> last.number(MILLIS) < since
                         ? CompletableFuture.completedFuture(ProviderGrants.NONE)
                         : withdrawnGrants.findSince(user.id(), user.providerGrants(), since));
     }
 
-    private CompletionStage<Void> record(CanonicalId id, Kind kind, ProviderGrants grants) {
-        return store.read(new Query.GetUser(id))
-                .thenCompose(
-                        found -> found.map(user -> record(user, kind, grants)).orElseGet(RevocationRecords::done));
-    }
-
-    private CompletionStage<Void> record(UserInfo user, Kind kind, ProviderGrants grants) {
+    private CompletionStage<Void> record(UserInfo user, Kind kind) {
         if (user.origin().isEmpty() && kind != Kind.END_OF_SESSIONS) {
             return done();
         }
@@ -92,17 +101,15 @@ final class RevocationRecords {
         return areNeeded()
                 .thenCompose(needed -> findLastLogin(user)
                         .thenCompose(issued -> needed || issued > issuedInRow(user)
-                                ? record(user, kind, grants, Math.max(clock.millis(), issued))
+                                ? save(user, kind, Math.max(clock.millis(), issued))
                                 : done()));
     }
 
-    private CompletionStage<Void> record(UserInfo user, Kind kind, ProviderGrants grants, long millis) {
+    private CompletionStage<Void> save(UserInfo user, Kind kind, long millis) {
         WorkerCursor time = new WorkerCursor("", Map.of(MILLIS, millis));
         String account = account(user);
         return switch (kind) {
-            case WITHDRAWAL ->
-                cursors.save(withdrawnKey(account), time)
-                        .thenCompose(saved -> withdrawnGrants.record(user.id(), grants, millis));
+            case WITHDRAWAL -> cursors.save(withdrawnKey(account), time);
             case END_OF_SESSIONS ->
                 cursors.save(
                         endedKey(account),
@@ -121,16 +128,10 @@ final class RevocationRecords {
                         : done());
     }
 
-    /**
-     * Records that a login has removed grants, so that no token up to that time restores them. The record is separate
-     * from that of an administrator's withdrawal, which it must not overwrite with an earlier time.
-     */
     CompletionStage<Void> recordReducingLogin(UserInfo user, long issuedMillis) {
-        long millis = issuedMillis > 0 ? issuedMillis : clock.millis();
-        String key = reducedKey(account(user));
-        return cursors.read(key)
-                .thenCompose(last -> millis > last.number(MILLIS)
-                        ? cursors.save(key, new WorkerCursor("", Map.of(MILLIS, millis)))
+        return areNeeded()
+                .thenCompose(needed -> needed
+                        ? reducingLogins.record(user, issuedMillis > 0 ? issuedMillis : clock.millis())
                         : done());
     }
 
@@ -146,8 +147,10 @@ final class RevocationRecords {
         String account = user.map(RevocationRecords::account).orElse(account(provider, subject));
         CompletionStage<Long> withdrawal = cursors.read(withdrawnKey(account))
                 .thenCombine(
-                        cursors.read(reducedKey(account)),
-                        (byAdmin, byLogin) -> Math.max(byAdmin.number(MILLIS), byLogin.number(MILLIS)));
+                        user.filter(found -> found.origin().isPresent())
+                                .map(reducingLogins::findCutoff)
+                                .orElse(CompletableFuture.completedFuture(0L)),
+                        (byAdmin, byLogin) -> Math.max(byAdmin.number(MILLIS), byLogin));
         CompletionStage<WorkerCursor> end = cursors.read(endedKey(account));
         return upgradeTime
                 .read()
@@ -219,10 +222,6 @@ final class RevocationRecords {
 
     private static String withdrawnKey(String account) {
         return "withdrawn/" + account;
-    }
-
-    private static String reducedKey(String account) {
-        return "reduced/" + account;
     }
 
     private static String loginKey(UserInfo user) {

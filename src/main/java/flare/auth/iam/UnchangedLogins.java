@@ -43,30 +43,19 @@ record UnchangedLogins(IdentityStore store, RevocationRecords revocations) {
     }
 
     /**
-     * Submits a login that cannot be skipped. If it removes grants, it needs a cutoff, because an earlier token may have the
-     * same issue time, or none. The cutoff follows the write, so that a retry can still add the grants of this login.
+     * Records a cutoff if the login removes a group or policy, and returns the login to submit.
+     *
+     * <p>A token without an issue time keeps the time of the last login, even if that login was skipped. The token of that
+     * login is therefore not superseded, and the cutoff must cover it.
      */
-    CompletionStage<UserInfo> write(
-            ExternalLogin login, UserInfo user, Function<ExternalLogin, CompletionStage<UserInfo>> submit) {
-        CompletionStage<Boolean> needsCutoff =
-                keepsGrants(login, user) ? CompletableFuture.completedFuture(false) : revocations.areNeeded();
-        return needsCutoff.thenCompose(needed -> prepareWrite(login, user)
-                .thenCompose(submit)
-                .thenCompose(written -> needed
-                        ? revocations
-                                .recordReducingLogin(user, login.identity().issuedMillis())
-                                .thenApply(recorded -> written)
-                        : CompletableFuture.completedFuture(written)));
-    }
-
-    /**
-     * A token without an issue time keeps the time of the last login, even if that login was skipped. The token of that
-     * login is therefore not superseded, and needs a cutoff if this one removes a group or policy.
-     */
-    private CompletionStage<ExternalLogin> prepareWrite(ExternalLogin login, UserInfo user) {
+    CompletionStage<ExternalLogin> prepareWrite(ExternalLogin login, UserInfo user) {
         ExternalIdentity identity = login.identity();
         if (login.source() != ExternalLogin.Source.UNDATED_TOKEN || identity.issuedMillis() == 0) {
-            return CompletableFuture.completedFuture(login);
+            return keepsGrants(login, user)
+                    ? CompletableFuture.completedFuture(login)
+                    : revocations
+                            .recordReducingLogin(user, identity.issuedMillis())
+                            .thenApply(done -> login);
         }
         CompletionStage<Void> recorded = keepsGrants(login, user)
                 ? CompletableFuture.allOf()

@@ -231,7 +231,7 @@ public final class UserService {
                                 .skip(login, user)
                                 .thenCompose(current -> loginRepair.repeatWithdrawals(
                                         login.identity().issuedMillis(), current))
-                        : unchangedLogins.write(login, user, this::logInExternal));
+                        : unchangedLogins.prepareWrite(login, user).thenCompose(this::logInExternal));
     }
 
     /** Returns the user for a token that is older than the last login. Removes grants that the last login wrongly restored. */

@@ -11,6 +11,7 @@ import flare.metadata.ForwardingMetadata;
 import flare.metadata.IdentityCommand;
 import flare.metadata.InMemoryMetadata;
 import flare.metadata.Metadata;
+import flare.metadata.Query;
 import flare.metadata.rows.Replica;
 import flare.model.user.Change;
 import flare.model.user.ExternalIdentity;
@@ -149,19 +150,25 @@ class ConcurrentRevocationTest extends ProviderFixture {
         assertThat(await(login).groups()).containsExactly(DEVS);
     }
 
-    @Test
-    void aReplacementRepairsALoginThatCommitsRightAfterIt() {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aReplacementRepairsALoginThatCommitsRightAfterIt(boolean upgrades) {
         CompletionStage<UserInfo> login = startDelayedLogin(newTokenWithName());
         Metadata interleaved = new ForwardingMetadata(() -> metadata) {
             @Override
             public <R> CompletionStage<R> submit(Command<R> command, Duration limit) {
                 CompletionStage<R> committed = super.submit(command, limit);
-                if (!(command instanceof IdentityCommand.ChangeUser)) {
+                if (!(command instanceof IdentityCommand.ChangeUser) || loginCommit.isDone()) {
                     return committed;
                 }
                 return committed.thenCompose(result -> {
                     loginCommit.complete(null);
-                    return login.thenApply(done -> result);
+                    return login.thenApplyAsync(done -> {
+                        if (upgrades) {
+                            finishUpgrade();
+                        }
+                        return result;
+                    });
                 });
             }
         };
@@ -169,6 +176,50 @@ class ConcurrentRevocationTest extends ProviderFixture {
         await(replaceAdminsWith(service(interleaved), "readonly"));
 
         assertThat(storedGrants().groups()).containsExactly(DEVS);
+    }
+
+    @Test
+    void parallelLoginsWithOneTokenKeepTheGroupThatItAdds() {
+        logIn(newToken(List.of("dev")));
+        Providers.Verified token = newToken(List.of("adm"));
+        CompletableFuture<Void> userRead = new CompletableFuture<>();
+        Metadata slow = new ForwardingMetadata(() -> metadata) {
+            @Override
+            public <R> CompletionStage<R> read(Query<R> query) {
+                return super.read(query).thenCompose(result -> {
+                    userRead.complete(null);
+                    return loginCommit.thenApply(released -> result);
+                });
+            }
+        };
+        CompletionStage<UserInfo> second = new ExternalUsers(service(slow)).logInWithToken(token);
+        await(userRead);
+        logIn(token);
+        loginCommit.complete(null);
+
+        assertThat(await(second).groups()).containsExactly(ADMINS);
+    }
+
+    @Test
+    void theNewerOfTwoOverlappingTokensSetsItsGroupsAtItsNextLogin() {
+        logIn(newToken(List.of("dev")));
+        CompletionStage<UserInfo> older = startDelayedLogin(newToken(Map.of("groups", "dev", "name", "New Name")));
+        Providers.Verified newer = newToken(List.of("adm"));
+        logIn(newer);
+        loginCommit.complete(null);
+        await(older);
+
+        assertThat(logIn(newer).groups()).containsExactly(ADMINS);
+    }
+
+    @Test
+    void anOldTokenKeepsAGroupThatABrowserLoginRestored() {
+        Providers.Verified older = newToken(List.of("dev"));
+        Providers.Verified sameSecond = newToken();
+        await(withdraw());
+        await(new ExternalUsers(users).logIn(sameSecond));
+
+        assertThat(logIn(older).groups()).contains(ADMINS);
     }
 
     @Test

@@ -1,0 +1,52 @@
+package flare.auth.iam;
+
+import flare.metadata.WorkerCursor;
+import flare.model.user.ExternalIdentity;
+import flare.model.user.ProviderGrants;
+import flare.model.user.UserInfo;
+import java.nio.charset.StandardCharsets;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Stores the time of a user's last login that removed grants, so that a token with the same issue time, or none, cannot
+ * restore them. From feature level 12, the state machine does this.
+ */
+record ReducingLogins(CursorStore cursors) {
+
+    private static final String MILLIS = "millis";
+
+    /** Must complete before the login is submitted. */
+    CompletionStage<Void> record(UserInfo before, long millis) {
+        return cursors.save(
+                key(before), new WorkerCursor(fingerprint(before.providerGrants()), Map.of(MILLIS, millis)));
+    }
+
+    /**
+     * Returns the recorded time, or 0 if {@code user} does not show the effect of that login. Its token must then still be
+     * able to add grants, or it would remove a Deny without adding the replacement.
+     */
+    CompletionStage<Long> findCutoff(UserInfo user) {
+        long issuedMillis = user.origin().map(ExternalIdentity::issuedMillis).orElse(0L);
+        return cursors.read(key(user)).thenApply(stored -> {
+            boolean isOlder = issuedMillis > 0 && issuedMillis < stored.number(MILLIS);
+            return isOlder || stored.position().equals(fingerprint(user.providerGrants())) ? 0L : stored.number(MILLIS);
+        });
+    }
+
+    private static String fingerprint(ProviderGrants grants) {
+        String names = Stream.concat(
+                        grants.policies().stream().map(policy -> "policy/" + policy.value()),
+                        grants.groups().stream().map(group -> "group/" + group.value()))
+                .sorted()
+                .collect(Collectors.joining("\n"));
+        return UUID.nameUUIDFromBytes(names.getBytes(StandardCharsets.UTF_8)).toString();
+    }
+
+    private static String key(UserInfo user) {
+        return "reduced/" + user.id().value();
+    }
+}
