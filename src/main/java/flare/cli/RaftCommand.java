@@ -72,7 +72,8 @@ final class RaftCommand extends CommandGroup {
             description = {
                 "Remove peers permanently, transferring leadership first if necessary.",
                 STOPS,
-                "A process with flare.disks manages its own peers. If its machine is permanently gone, pass the process's name (the part of the ids before the ~) to remove all of them."
+                "A process with flare.disks manages its own peers. If its machine is permanently gone, pass the process's name (the part of the ids before the ~) to remove all of them.",
+                "To remove a machine together with its data nodes, use 'flare machine retire'."
             })
     void remove(
             @Mixin AdminConnection server,

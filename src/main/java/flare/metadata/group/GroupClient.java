@@ -122,6 +122,10 @@ final class GroupClient implements Closeable {
         if (!view.knowsLags()) {
             view = pollForLeader(System.nanoTime() + TRANSFER_TIMEOUT.toNanos());
         }
+        if (view.leader().isEmpty()) {
+            // A missing majority explains more than a missing leader.
+            MembershipPlan.requireRespondingMajority(view.views());
+        }
         view.requireLeader();
         return view;
     }

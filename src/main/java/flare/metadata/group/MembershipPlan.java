@@ -2,6 +2,7 @@ package flare.metadata.group;
 
 import flare.metadata.RaftChange;
 import flare.metadata.RaftPeerView;
+import flare.metadata.Unavailable;
 import flare.model.Fault;
 import flare.model.FlareException;
 import java.util.ArrayList;
@@ -31,6 +32,7 @@ record MembershipPlan(List<List<String>> steps, List<String> listeners) {
     }
 
     static MembershipPlan of(RaftChange.Add add, List<RaftPeerView> members) {
+        requireRespondingMajority(members);
         List<RaftPeerView> added = add.peers().stream()
                 .map(name -> member(name, members))
                 .distinct()
@@ -64,6 +66,7 @@ record MembershipPlan(List<List<String>> steps, List<String> listeners) {
 
     /** Plans a removal. {@code executor} is the id of the peer that applies the plan. */
     static MembershipPlan of(RaftChange.Remove remove, List<RaftPeerView> members, String executor) {
+        requireRespondingMajority(members);
         List<RaftPeerView> removed = remove.peers().stream()
                 .flatMap(name -> named(name, members).stream())
                 .toList();
@@ -176,9 +179,12 @@ record MembershipPlan(List<List<String>> steps, List<String> listeners) {
 
     private static void rejectAutomatic(RaftPeerView peer, List<RaftPeerView> members) {
         if (isAutomatic(peer, members)) {
+            boolean isRunning = peersOf(peer.process(), members).stream().anyMatch(RaftPeerView::isReachable);
             throw conflict("Cannot change " + peer.id() + " by hand: the process " + peer.process()
-                    + " runs with flare.disks, and replaces its peers and assigns their votes by itself. If its machine is"
-                    + " permanently gone, make sure that the process is stopped, and remove all its peers with 'flare raft remove "
+                    + (isRunning ? " is still running" : " was started")
+                    + " with flare.disks, and replaces its peers and assigns their votes by itself. To remove its machine, run 'flare machine retire "
+                    + peer.host()
+                    + "'. To remove only its peers, make sure that the process is stopped, and run 'flare raft remove "
                     + peer.process() + "'");
         }
     }
@@ -217,6 +223,19 @@ record MembershipPlan(List<List<String>> steps, List<String> listeners) {
                     + (voters.size() / 2 + 1) + " and tolerate no more failures than a group of " + (voters.size() - 1)
                     + ". "
                     + advice + ", or pass --even if this is temporary");
+        }
+    }
+
+    /** A leader that has just lost its majority would append the change, which could then take effect much later. */
+    static void requireRespondingMajority(List<RaftPeerView> members) {
+        int voters = ids(members, true).size();
+        List<String> silent =
+                ids(members.stream().filter(peer -> !peer.isReachable()).toList(), true);
+        if (2 * silent.size() >= voters) {
+            throw Unavailable.because(
+                    "A change needs a majority of the " + voters + " voters, but there is no response from "
+                            + String.join(", ", silent)
+                            + ". Start them or repair the network. If they are permanently gone, recover the metadata (docs/backup.md)");
         }
     }
 
@@ -266,7 +285,7 @@ record MembershipPlan(List<List<String>> steps, List<String> listeners) {
             throw new FlareException(
                     Fault.NO_SUCH_NODE,
                     "Unknown peer " + name + "; the members are " + all
-                            + ". To add a peer, first start an API process with flare.raft.join = true");
+                            + ". It may have been removed already. A new peer must first start and join (docs/cluster.md)");
         }
         if (found.size() > 1) {
             throw conflict("The name " + name + " is ambiguous; use the full id (the members are " + all + ")");

@@ -122,7 +122,7 @@ final class RequestedChanges {
     private String describeProgress(MembershipPlan plan, GroupView before) {
         GroupView now = client.fetchView();
         if (now.leader().isEmpty()) {
-            return "There is no leader now; once there is one, 'flare raft status' shows the voters";
+            return "A part of the change may still take effect. Once there is a leader, 'flare raft status' shows the voters";
         }
         return now.isChanging()
                 ? "A membership change is still in progress; 'flare raft status' shows the voters"

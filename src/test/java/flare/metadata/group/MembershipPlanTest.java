@@ -107,6 +107,18 @@ class MembershipPlanTest {
     }
 
     @Test
+    void startsNoChangeThatTheCurrentVotersCannotCommit() {
+        voters("a", "b");
+        List.of("c", "d", "e").forEach(id -> silent(id, true));
+        listener("f", 0);
+
+        String reason = "needs a majority of the 5 voters, but there is no response from c, d, e";
+        refused(() -> MembershipPlan.of(remove("c", "d"), members, "a"), reason);
+        refused(() -> MembershipPlan.of(remove("f"), members, "a"), reason);
+        refused(() -> MembershipPlan.of(new Add(List.of("f"), Optional.of("c"), false), members), reason);
+    }
+
+    @Test
     void splitsARemovalAndRemovesFailedVotersFirst() {
         voters("a");
         silent("b", true);
@@ -245,6 +257,7 @@ class MembershipPlanTest {
         refused(() -> MembershipPlan.of(new Add(List.of("y"), Optional.of("a"), false), members), "by hand");
         refused(() -> MembershipPlan.of(remove("a~00000002"), members, "a"), "by hand");
         refused(() -> MembershipPlan.of(remove("a"), members, "a"), "make sure that the process is stopped");
+        refused(() -> MembershipPlan.of(remove("a"), members, "a"), "is still running");
     }
 
     @Test
