@@ -278,6 +278,7 @@ class RejoinTest {
             for (int round = 0; round < Integer.getInteger("storm.join-rounds", 9); round++) {
                 DiskProcess leader = random.nextBoolean() ? a : b;
                 makeLeader(leader);
+                await().atMost(LIMIT).until(() -> leader.metadata().status().sessionLive());
                 leader.put("key", round);
 
                 int disk = random.nextInt(2);
