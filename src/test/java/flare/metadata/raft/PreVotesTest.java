@@ -28,7 +28,9 @@ class PreVotesTest {
     void grantsPreVotesToEverySuitableCandidateWhileTheLeaderIsSilent() throws Exception {
         try (RaftCluster cluster = new RaftCluster(root, 4)) {
             cluster.startAll(List.of("a", "b", "c", "d"));
-            await().atMost(LIMIT).until(() -> cluster.running.get("a").status().sessionLive());
+            await().atMost(LIMIT)
+                    .until(() -> cluster.running.values().stream()
+                            .allMatch(peer -> peer.status().sessionLive()));
             cluster.stop("a");
             cluster.stopAll();
             StoppedPeer stored = StoppedPeer.read(cluster.directory("a")).orElseThrow();
