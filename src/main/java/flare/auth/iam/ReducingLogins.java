@@ -26,8 +26,8 @@ record ReducingLogins(CursorStore cursors) {
     }
 
     /**
-     * Returns the recorded time, or 0 if {@code user} does not show the effect of that login. Its token must then still be
-     * able to add grants, or it would remove a Deny without adding the replacement.
+     * Returns the time up to which tokens must not add grants. Returns 0 if the recorded login has not been applied to
+     * {@code user}, because a retry of that login would otherwise remove a Deny without adding its replacement.
      */
     CompletionStage<Long> findCutoff(UserInfo user) {
         long issuedMillis = user.origin().map(ExternalIdentity::issuedMillis).orElse(0L);

@@ -123,7 +123,7 @@ final class GroupClient implements Closeable {
             view = pollForLeader(System.nanoTime() + TRANSFER_TIMEOUT.toNanos());
         }
         if (view.leader().isEmpty()) {
-            // A missing majority explains more than a missing leader.
+            // Prefer the error that names the unreachable voters.
             MembershipPlan.requireRespondingMajority(view.views());
         }
         view.requireLeader();
@@ -147,7 +147,10 @@ final class GroupClient implements Closeable {
         return Optional.empty();
     }
 
-    /** Requests no change. Ratis accepts that only for a committed configuration, and appends no entry for it. */
+    /**
+     * Fails unless the view's configuration is committed. Sends a no-op membership change, which Ratis accepts only for
+     * a committed configuration and does not append to the log.
+     */
     void requireCommitted(GroupView view) throws IOException {
         setMembers(view, view.voters(), view.listeners());
     }

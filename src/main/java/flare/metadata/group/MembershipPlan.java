@@ -226,7 +226,10 @@ record MembershipPlan(List<List<String>> steps, List<String> listeners) {
         }
     }
 
-    /** A leader that has just lost its majority would append the change, which could then take effect much later. */
+    /**
+     * Fails unless a majority of the current voters responds. A leader that has just lost its majority would otherwise
+     * append the change, which could take effect long after the command has failed.
+     */
     static void requireRespondingMajority(List<RaftPeerView> members) {
         int voters = ids(members, true).size();
         List<String> silent =

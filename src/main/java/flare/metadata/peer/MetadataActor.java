@@ -78,7 +78,7 @@ final class MetadataActor extends AbstractBehavior<MetadataActor.Message> {
 
     private static final Logger LOG = LoggerFactory.getLogger(MetadataActor.class);
     private static final Duration INITIAL_BACKOFF = Duration.ofMillis(20);
-    /** Short, because writes resume up to this long after an election. Attempts without a leader cost little. */
+    /** Limits the delay between an election and the next retry. Retries without a leader are cheap. */
     private static final Duration MAX_BACKOFF = Duration.ofMillis(100);
     /** The target time to apply one entry. It is short because reads wait while an entry is being applied. */
     private static final long ENTRY_WORK_NANOS = Duration.ofMillis(250).toNanos();
