@@ -121,6 +121,7 @@ class EmbeddingTest {
         CompletableFuture<Throwable> closedAfter = new CompletableFuture<>();
         Flare flare = start("""
                 pekko.actor.provider = cluster, pekko.extensions = [com.example.Missing]
+                pekko.library-extensions = [com.example.Missing], pekko.actor.typed.library-extensions = [com.example.Missing]
                 pekko.coordinated-shutdown.exit-jvm = on, pekko.jvm-exit-on-fatal-error = on
                 pekko.coordinated-shutdown.terminate-actor-system = off
                 pekko.actor.serialize-messages = on, pekko.actor.serialize-creators = on

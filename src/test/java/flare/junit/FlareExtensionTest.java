@@ -70,6 +70,7 @@ class FlareExtensionTest {
                 "databind.ObjectMapper ",
                 "scaladsl.server.directives.BasicDirectives$ ",
                 "OutgoingConnectionBlueprint",
+                "receptionist.LocalReceptionist",
                 "$DefaultSSLContext",
                 "pkcs.PKCS7"
             })
