@@ -56,8 +56,7 @@ public final class RaftCheck implements Check {
             }
             List<Finding> findings = new ArrayList<>();
             findings.add(leader(metadata.status()));
-            peers.forEach(
-                    peer -> findings.add(peer(peer, metadata.status().peer(), hasLocalPeers(peer.process(), peers))));
+            peers.forEach(peer -> findings.add(peer(peer, metadata.status().peer(), peers)));
             if (foundsAlone && votingProcesses(peers) > 1) {
                 findings.add(noOtherPeerConfigured(metadata.status()));
             }
@@ -120,17 +119,10 @@ public final class RaftCheck implements Check {
                                 + "'flare raft status'"));
     }
 
-    private Finding peer(RaftPeerView peer, String ownId, boolean automatic) {
+    private Finding peer(RaftPeerView peer, String ownId, List<RaftPeerView> peers) {
         String subject = "peer " + peer.id() + " at " + peer.address();
-        if (!peer.isReachable() && automatic) {
-            String advice = "If its disk has failed, the process " + peer.process()
-                    + " replaces the peer by itself. If that process is stopped, start it. If its machine is permanently gone, run 'flare raft remove "
-                    + peer.process() + "'";
-            return peer.voter()
-                    ? Finding.fail(NAME, subject, "does not respond", advice)
-                    : Finding.warn(NAME, subject, "does not respond (not a voter)", advice);
-        }
-        if (!peer.isReachable() && peer.id().equals(ownId)) {
+        boolean automatic = hasLocalPeers(peer.process(), peers);
+        if (!peer.isReachable() && !automatic && peer.id().equals(ownId)) {
             return Finding.warn(
                     NAME,
                     subject,
@@ -139,14 +131,13 @@ public final class RaftCheck implements Check {
                             + "address belongs to this machine and that no firewall blocks it");
         }
         if (!peer.isReachable()) {
-            String restart = namedPeers
-                    ? "Start the machine or check the network. If it has lost its disks, reinstall it under the same name. If it is permanently gone, run 'flare raft remove "
-                            + peer.process() + "' (docs/cluster.md)"
-                    : "Start the peer or check the network. If it is permanently gone, run 'flare raft "
-                            + (peer.voter() ? "add NEW --replace " : "remove ") + peer.id() + "'";
+            // A leader needs some seconds to notice that it has lost its majority, without which no peer can be
+            // removed.
+            String advice = restartAdvice(peer, automatic)
+                    + (lacksMajority(peers) ? "" : ". " + removalAdvice(peer, automatic));
             return peer.voter()
-                    ? Finding.fail(NAME, subject, "does not respond", restart)
-                    : Finding.warn(NAME, subject, "does not respond (not a voter)", restart);
+                    ? Finding.fail(NAME, subject, "does not respond", advice)
+                    : Finding.warn(NAME, subject, "does not respond (not a voter)", advice);
         }
         String value = peer.role() + (peer.lag() < 0 ? "" : ", " + Plurals.count(peer.lag(), "entry") + " behind");
         return peer.lag() > MAX_LAG
@@ -156,6 +147,27 @@ public final class RaftCheck implements Check {
                         value,
                         "The peer has just started, or its disk or network is slow. Run the doctor again later")
                 : Finding.ok(NAME, subject, value);
+    }
+
+    private String restartAdvice(RaftPeerView peer, boolean automatic) {
+        if (automatic) {
+            return "If its disk has failed, the process " + peer.process()
+                    + " replaces the peer by itself. If that process is stopped, start it";
+        }
+        return namedPeers
+                ? "Start the machine or check the network. If it has lost its disks, reinstall it under the same name"
+                : "Start the peer or check the network";
+    }
+
+    private String removalAdvice(RaftPeerView peer, boolean automatic) {
+        if (namedPeers) {
+            return "If the machine is permanently gone, replace it or run 'flare machine retire " + peer.process()
+                    + "' (docs/cluster.md)";
+        }
+        return automatic
+                ? "If its machine is permanently gone, run 'flare raft remove " + peer.process() + "'"
+                : "If it is permanently gone, run 'flare raft " + (peer.voter() ? "add NEW --replace " : "remove ")
+                        + peer.id() + "'";
     }
 
     private Finding voters(List<RaftPeerView> peers, Optional<ClusterState> cluster, List<Query.NodeUsage> nodes) {

@@ -230,6 +230,28 @@ class ClusterChecksTest {
         assertThat(finding.wayOut()).contains("'flare metadata recover'").doesNotContain("flare raft");
     }
 
+    @ParameterizedTest
+    @CsvSource({"node3", "node3~00000001"})
+    void advisesRetiringAMachineOfAListOfPeers(String id) throws Exception {
+        peer("a", "leader", true, 0);
+        peer("b", "follower", true, 0);
+        peer(id, "unreachable", true, -1);
+        assertThat(onlyBad(look(new RaftCheck(metadata, false, true, true))).wayOut())
+                .contains("'flare machine retire node3'")
+                .doesNotContain("flare raft remove");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true", "false"})
+    void advisesNoRemovalBeforeTheLeaderNoticesThatItHasNoMajority(boolean namedPeers) throws Exception {
+        peer("a", "leader", true, 0);
+        peer("b", "unreachable", true, -1);
+        peer("c~00000001", "unreachable", true, -1);
+        assertThat(bad(look(new RaftCheck(metadata, false, true, namedPeers))))
+                .hasSize(2)
+                .allSatisfy(finding -> assertThat(finding.wayOut()).doesNotContain("'flare "));
+    }
+
     @Test
     void advisesNoOtherProcessesForASingleVoterWithListedDisks() throws Exception {
         peer("a", "leader", true, 0);
