@@ -124,8 +124,19 @@ public final class InMemoryMetadata implements Metadata {
                 apply(0, new Command.OpenSession(Command.OpenSession.processOf("api-1"), Optional.empty())));
     }
 
+    /** Opens the session of another process. */
+    public synchronized Session openSession(String process) {
+        return new MemorySession(
+                apply(0, new Command.OpenSession(Command.OpenSession.processOf(process), Optional.empty())));
+    }
+
     @Override
     public synchronized <R> CompletionStage<R> submit(Command<R> command, Duration limit) {
+        return submitInSession(session.number, command, limit);
+    }
+
+    @Override
+    public synchronized <R> CompletionStage<R> submitInSession(long sessionId, Command<R> command, Duration limit) {
         if (unavailable) {
             return CompletableFuture.failedFuture(new FlareException(Fault.UNAVAILABLE, "no leader"));
         }
@@ -134,7 +145,7 @@ public final class InMemoryMetadata implements Metadata {
                     .map(ClusterState::featureLevel)
                     .orElse(1);
             return CompletableFuture.completedFuture(
-                    apply(session.number, CommandSpecs.of(command).allowedAt(level, command)));
+                    apply(sessionId, CommandSpecs.of(command).allowedAt(level, command)));
         } catch (FlareException refusal) {
             return CompletableFuture.failedFuture(refusal);
         }

@@ -10,6 +10,7 @@ import flare.model.BucketId;
 import flare.model.FlareException;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -34,7 +35,7 @@ final class CommandGate {
         this.commands = commands;
     }
 
-    <R> CompletionStage<R> submit(Command<R> command, Duration limit) {
+    <R> CompletionStage<R> submit(Command<R> command, OptionalLong requiredSession, Duration limit) {
         CompletableFuture<Object> result = new CompletableFuture<>();
         // Accept session commands even if metadata files were lost, because reads need a live session.
         boolean mustBeDurable = !CommandSpecs.of(command).is(Trait.KEEPS_SESSION);
@@ -47,7 +48,7 @@ final class CommandGate {
             if (CommandSpecs.of(effective).is(Trait.GROWS) || growsHistoryOnFullDisk(effective)) {
                 rejectIfDiskFull();
             }
-            commands.tell(MetadataActor.Submit.within(limit, allowed, result));
+            commands.tell(MetadataActor.Submit.within(limit, allowed, requiredSession, result));
         } catch (FlareException e) {
             return CompletableFuture.failedFuture(e);
         }
