@@ -51,7 +51,7 @@ record CursorStore(IdentityStore store) {
     }
 
     /** Encodes a hash of the key in letters, because the name of a worker cannot contain digits. */
-    private static String workerName(String key) {
+    static String workerName(String key) {
         StringBuilder name = new StringBuilder("revocation-");
         UUID.nameUUIDFromBytes(key.getBytes(StandardCharsets.UTF_8))
                 .toString()

@@ -27,11 +27,11 @@ public final class PolicyService {
             """;
 
     private final IdentityStore store;
-    private final RevocationRecords revocations;
+    private final UserService users;
 
-    PolicyService(IdentityStore store, RevocationRecords revocations) {
+    PolicyService(IdentityStore store, UserService users) {
         this.store = store;
-        this.revocations = revocations;
+        this.users = users;
     }
 
     /** Creates or replaces a policy. Fails with LIMIT_EXCEEDED, or with INVALID_ARGUMENT for a built-in name. */
@@ -101,6 +101,9 @@ public final class PolicyService {
      * NO_SUCH_POLICY or NO_SUCH_GROUP if a name to add does not exist.
      */
     public CompletionStage<Void> changeUser(CanonicalId user, Change<PolicyName> policies, Change<GroupName> groups) {
-        return new LoginRepair(store, revocations).changeUser(new IdentityCommand.ChangeUser(user, policies, groups));
+        IdentityCommand.ChangeUser change = new IdentityCommand.ChangeUser(user, policies, groups);
+        return policies.remove().isEmpty() && groups.remove().isEmpty()
+                ? store.submit(change)
+                : users.revoke(user, RevocationRecords.Kind.WITHDRAWAL, change);
     }
 }

@@ -8,7 +8,6 @@ import flare.metadata.WorkerCursor;
 import flare.model.CanonicalId;
 import flare.model.user.ExternalIdentity;
 import flare.model.user.ExternalLogin;
-import flare.model.user.ProviderGrants;
 import flare.model.user.UserInfo;
 import flare.model.user.UserName;
 import java.time.Duration;
@@ -32,12 +31,9 @@ final class RevocationRecords {
 
     private static final String MILLIS = "millis";
     private static final String GENERATION = "generation";
-    /** Without an issue time, only a withdrawal that is this recent counts as concurrent with a login. */
-    private static final Duration MAX_OVERLAP = Duration.ofMinutes(5);
 
     private final IdentityStore store;
     private final CursorStore cursors;
-    private final WithdrawnGrants withdrawnGrants;
     private final ReducingLogins reducingLogins;
     private final UpgradeTime upgradeTime;
     private final InstantSource clock;
@@ -45,7 +41,6 @@ final class RevocationRecords {
     RevocationRecords(IdentityStore store, UpgradeTime upgradeTime, InstantSource clock) {
         this.store = store;
         this.cursors = new CursorStore(store);
-        this.withdrawnGrants = new WithdrawnGrants(cursors);
         this.reducingLogins = new ReducingLogins(cursors);
         this.upgradeTime = upgradeTime;
         this.clock = clock;
@@ -62,47 +57,13 @@ final class RevocationRecords {
                 .thenCompose(found -> found.map(user -> record(user, kind)).orElseGet(RevocationRecords::done));
     }
 
-    /** Records a withdrawal together with the grants that the user loses, regardless of the feature level. */
-    CompletionStage<Void> recordWithdrawnGrants(UserInfo user, ProviderGrants grants) {
-        return findLastLogin(user).thenCompose(issued -> {
-            long millis = Math.max(clock.millis(), issued);
-            return save(user, Kind.WITHDRAWAL, millis)
-                    .thenCompose(saved -> withdrawnGrants.record(user.id(), grants, millis));
-        });
-    }
-
-    /** Marks the user's current grants as no longer withdrawn. */
-    CompletionStage<Void> confirmGrants(UserInfo user) {
-        return findWithdrawnSince(user, 1).thenCompose(grants -> withdrawnGrants.record(user.id(), grants, 0));
-    }
-
-    /**
-     * Returns the grants that the user still holds although an administrator withdrew them. A withdrawal is ignored if it
-     * is older than {@code issuedMillis} or the token that last updated the user.
-     */
-    CompletionStage<ProviderGrants> findWithdrawnGrants(long issuedMillis, UserInfo user) {
-        long issued = Math.max(issuedMillis, issuedInRow(user));
-        return findWithdrawnSince(user, issued > 0 ? issued : clock.millis() - MAX_OVERLAP.toMillis());
-    }
-
-    private CompletionStage<ProviderGrants> findWithdrawnSince(UserInfo user, long since) {
-        return cursors.read(withdrawnKey(account(user)))
-                .thenCompose(last -> last.number(MILLIS) < since
-                        ? CompletableFuture.completedFuture(ProviderGrants.NONE)
-                        : withdrawnGrants.findSince(user.id(), user.providerGrants(), since));
-    }
-
     private CompletionStage<Void> record(UserInfo user, Kind kind) {
         if (user.origin().isEmpty() && kind != Kind.END_OF_SESSIONS) {
             return done();
         }
         // The cutoff must cover the last login's token, even if the provider's clock is ahead.
-        // A skipped login is not in the user's row, so it needs a record at any feature level.
         return areNeeded()
-                .thenCompose(needed -> findLastLogin(user)
-                        .thenCompose(issued -> needed || issued > issuedInRow(user)
-                                ? save(user, kind, Math.max(clock.millis(), issued))
-                                : done()));
+                .thenCompose(needed -> needed ? save(user, kind, Math.max(clock.millis(), issuedInRow(user))) : done());
     }
 
     private CompletionStage<Void> save(UserInfo user, Kind kind, long millis) {
@@ -120,27 +81,17 @@ final class RevocationRecords {
         };
     }
 
-    /** Records the issue time of a login that does not write the user's row. */
-    CompletionStage<Void> recordLogin(UserInfo user, long issuedMillis) {
-        return findLastLogin(user)
-                .thenCompose(last -> issuedMillis > last
-                        ? cursors.save(loginKey(user), new WorkerCursor("", Map.of(MILLIS, issuedMillis)))
-                        : done());
-    }
-
-    CompletionStage<Void> recordReducingLogin(UserInfo user, long issuedMillis) {
+    /** Records a cutoff if the login removes a group or policy. Must complete before the login is submitted. */
+    CompletionStage<Void> recordIfReducing(ExternalLogin login, UserInfo user) {
+        if (login.policies().containsAll(user.providerGrants().policies())
+                && login.groups().containsAll(user.providerGrants().groups())) {
+            return done();
+        }
+        long issuedMillis = login.identity().issuedMillis();
         return areNeeded()
                 .thenCompose(needed -> needed
                         ? reducingLogins.record(user, issuedMillis > 0 ? issuedMillis : clock.millis())
                         : done());
-    }
-
-    CompletionStage<Long> findLastLogin(UserInfo user) {
-        long inRow = issuedInRow(user);
-        // An older version clears the time in the row, and its login may be newer than the record.
-        return inRow == 0
-                ? CompletableFuture.completedFuture(0L)
-                : cursors.read(loginKey(user)).thenApply(recorded -> Math.max(inRow, recorded.number(MILLIS)));
     }
 
     CompletionStage<TokenCutoffs> findCutoffs(String provider, String subject, Optional<UserInfo> user) {
@@ -216,16 +167,12 @@ final class RevocationRecords {
                 .orElse(user.id().value());
     }
 
-    private static String account(String provider, String subject) {
+    static String account(String provider, String subject) {
         return provider + "/" + subject;
     }
 
     private static String withdrawnKey(String account) {
         return "withdrawn/" + account;
-    }
-
-    private static String loginKey(UserInfo user) {
-        return "login/" + user.id().value();
     }
 
     private static String endedKey(String account) {

@@ -43,8 +43,8 @@ public final class UserService {
     private final IdentityStore store;
     private final UpgradeTime upgradeTime;
     private final RevocationRecords revocations;
-    private final UnchangedLogins unchangedLogins;
-    private final LoginRepair loginRepair;
+    private final AccountLocks locks;
+    private final InstantSource clock;
     private final SharedPolicyCache cache = new SharedPolicyCache();
 
     public UserService(Metadata metadata, Duration commitTimeout) {
@@ -55,8 +55,17 @@ public final class UserService {
         this.store = new IdentityStore(metadata, commitTimeout);
         this.upgradeTime = new UpgradeTime(store, clock);
         this.revocations = new RevocationRecords(store, upgradeTime, clock);
-        this.unchangedLogins = new UnchangedLogins(store, revocations);
-        this.loginRepair = new LoginRepair(store, revocations);
+        this.locks = new AccountLocks(store);
+        this.clock = clock;
+    }
+
+    /** Creates a view of the service for the holder of an account lock. */
+    private UserService(UserService service, IdentityStore fenced) {
+        this.store = fenced;
+        this.upgradeTime = service.upgradeTime;
+        this.revocations = new RevocationRecords(fenced, upgradeTime, service.clock);
+        this.locks = service.locks;
+        this.clock = service.clock;
     }
 
     /** Records that an older version, which stored no revocation times, may have run until now. */
@@ -156,9 +165,7 @@ public final class UserService {
 
     /** Removes a user with all keys and policies. The user's buckets and objects remain and keep their owner id. */
     public CompletionStage<Void> remove(CanonicalId user) {
-        return revocations
-                .record(user, RevocationRecords.Kind.REMOVAL)
-                .thenCompose(recorded -> store.submit(new Command.RemoveUser(user)));
+        return revoke(user, RevocationRecords.Kind.REMOVAL, new Command.RemoveUser(user));
     }
 
     /** Enables or disables a user. All keys of a disabled user are rejected. */
@@ -203,10 +210,36 @@ public final class UserService {
     }
 
     /**
+     * Runs the checks and writes of a login, so that no other login or revocation of the account invalidates the checks.
+     * Fails with SLOW_DOWN if the login has to wait too long.
+     *
+     * @param login must use only the service that it receives, and must not revoke anything
+     */
+    public <T> CompletionStage<T> serializeLogin(
+            String provider, String subject, Function<UserService, CompletionStage<T>> login) {
+        return serialize(provider, subject, AccountLocks.Purpose.LOGIN, login);
+    }
+
+    /** From feature level 12, no lock is needed, because the state machine repeats the checks. */
+    private <T> CompletionStage<T> serialize(
+            String provider,
+            String subject,
+            AccountLocks.Purpose purpose,
+            Function<UserService, CompletionStage<T>> step) {
+        String account = RevocationRecords.account(provider, subject);
+        return revocations
+                .areNeeded()
+                .thenCompose(needed -> needed
+                        ? locks.run(account, purpose, fenced -> step.apply(new UserService(this, fenced)))
+                        : step.apply(this));
+    }
+
+    /**
      * Creates or updates the user of an account at an identity provider, and returns the user. The login's policies and
      * groups replace those of the previous login, and those that an administrator attached remain. The result may be a
      * user who is disabled or has no permissions. Fails with LIMIT_EXCEEDED. For a new user, it also fails with
-     * USER_ALREADY_EXISTS, or with ACCESS_DENIED if none of the policies and groups exist.
+     * USER_ALREADY_EXISTS, or with ACCESS_DENIED if none of the policies and groups exist. Call it within
+     * {@link #serializeLogin}.
      */
     public CompletionStage<UserInfo> logInExternal(ExternalLogin login) {
         return findByOrigin(login.identity().provider(), login.identity().subject())
@@ -218,30 +251,13 @@ public final class UserService {
                                 Fault.USER_ALREADY_EXISTS,
                                 "The name " + login.profile().name() + " belonged to another user");
                     }
-                    return loginRepair.around(login, () -> submitLogin(login));
+                    return submitLogin(login);
                 });
     }
 
     /** Works like {@link #logInExternal} for an existing user, which the caller must read before the token's cutoffs. */
     public CompletionStage<UserInfo> logInAgain(ExternalLogin login, UserInfo user) {
-        return unchangedLogins
-                .canSkip(login, user)
-                .thenCompose(canSkip -> canSkip
-                        ? unchangedLogins
-                                .skip(login, user)
-                                .thenCompose(current -> loginRepair.repeatWithdrawals(
-                                        login.identity().issuedMillis(), current))
-                        : unchangedLogins.prepareWrite(login, user).thenCompose(this::logInExternal));
-    }
-
-    /** Returns the user for a token that is older than the last login. Removes grants that the last login wrongly restored. */
-    public CompletionStage<UserInfo> logInSuperseded(UserInfo user, long lastLoginMillis) {
-        return loginRepair.repeatWithdrawals(lastLoginMillis, user);
-    }
-
-    /** Returns the issue time of the token of the user's last login in milliseconds, or 0 if it is unknown. */
-    public CompletionStage<Long> findLastLogin(UserInfo user) {
-        return revocations.findLastLogin(user);
+        return revocations.recordIfReducing(login, user).thenCompose(recorded -> logInExternal(login));
     }
 
     private CompletionStage<UserInfo> submitLogin(ExternalLogin login) {
@@ -278,10 +294,19 @@ public final class UserService {
 
     /** Ends all temporary credentials and console logins of a user. Access keys keep working. */
     public CompletionStage<Void> endSessions(CanonicalId user) {
-        return revocations
-                .record(user, RevocationRecords.Kind.END_OF_SESSIONS)
-                .thenCompose(
-                        recorded -> store.submit(new IdentityCommand.SetSessionSecret(user, newSessionSecret(), true)));
+        return revoke(
+                user,
+                RevocationRecords.Kind.END_OF_SESSIONS,
+                new IdentityCommand.SetSessionSecret(user, newSessionSecret(), true));
+    }
+
+    /** Records and submits a revocation, so that no login with an earlier token can undo it. */
+    CompletionStage<Void> revoke(CanonicalId id, RevocationRecords.Kind kind, Command<Command.Done> command) {
+        Function<UserService, CompletionStage<Void>> step =
+                users -> users.revocations.record(id, kind).thenCompose(recorded -> users.store.submit(command));
+        return find(id).thenCompose(user -> user.flatMap(UserInfo::origin)
+                .map(origin -> serialize(origin.provider(), origin.subject(), AccountLocks.Purpose.REVOCATION, step))
+                .orElseGet(() -> step.apply(this)));
     }
 
     /** Returns the cutoffs that result from the removal of the subject's user. They are 0 if it never had one. */
@@ -300,7 +325,7 @@ public final class UserService {
     }
 
     public PolicyService policies() {
-        return new PolicyService(store, revocations);
+        return new PolicyService(store, this);
     }
 
     private static SessionSecret newSessionSecret() {

@@ -11,6 +11,7 @@ import java.security.SecureRandom;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BiFunction;
 import java.util.function.Supplier;
 
 /** Creates and updates the users of people from a provider. A user is found only by provider and subject. */
@@ -27,7 +28,7 @@ final class ExternalUsers {
      * and policies of these claims. Fails with DENIED if the user has no permissions.
      */
     CompletionStage<UserInfo> logIn(Providers.Verified token) {
-        return find(token).thenCompose(existing -> store(ClaimMapping.ofBrowserLogin(token), existing));
+        return serialize(token, (people, existing) -> people.store(ClaimMapping.ofBrowserLogin(token), existing));
     }
 
     /**
@@ -36,16 +37,34 @@ final class ExternalUsers {
      * omit the claim when a person has lost all groups.
      */
     CompletionStage<UserInfo> logInWithToken(Providers.Verified token) {
-        return find(token)
-                .thenCompose(existing -> TokenAge.of(token, existing, users).thenCompose(age -> {
-                    ClaimMapping mapping = ClaimMapping.ofToken(token, existing, age);
-                    existing.ifPresentOrElse(user -> rejectOmissions(mapping, user), age::requireNotRevoked);
-                    return store(mapping, existing).thenCompose(user -> requireClaimedDenies(mapping, user));
-                }))
+        return serialize(token, (people, existing) -> people.storeToken(token, existing))
                 // The cutoffs are read again, because the sessions may have been ended during the login.
                 .thenCompose(user -> TokenAge.of(token, Optional.of(user), users)
                         .thenAccept(TokenAge::requireNotRevoked)
                         .thenApply(checked -> user));
+    }
+
+    /** Reads the token's user and runs the login, in order with the other logins and the revocations of that person. */
+    private CompletionStage<UserInfo> serialize(
+            Providers.Verified token, BiFunction<ExternalUsers, Optional<UserInfo>, CompletionStage<UserInfo>> login) {
+        return find(token).thenCompose(known -> {
+            // Taking the lock writes to the Raft log, which strangers must not be able to do. Their login fails anyway.
+            if (known.isEmpty() && ClaimMapping.ofBrowserLogin(token).grantsNothing()) {
+                return login.apply(this, known);
+            }
+            return users.serializeLogin(token.provider().name(), token.claims().subject(), serialized -> {
+                ExternalUsers people = new ExternalUsers(serialized);
+                return people.find(token).thenCompose(existing -> login.apply(people, existing));
+            });
+        });
+    }
+
+    private CompletionStage<UserInfo> storeToken(Providers.Verified token, Optional<UserInfo> existing) {
+        return TokenAge.of(token, existing, users).thenCompose(age -> {
+            ClaimMapping mapping = ClaimMapping.ofToken(token, existing, age);
+            existing.ifPresentOrElse(user -> rejectOmissions(mapping, user), age::requireNotRevoked);
+            return store(mapping, existing).thenCompose(user -> requireClaimedDenies(mapping, user));
+        });
     }
 
     private CompletionStage<Optional<UserInfo>> find(Providers.Verified token) {
@@ -115,7 +134,7 @@ final class ExternalUsers {
         CanonicalId id = newId();
         ExternalLogin login = mapping.toLogin(id, false);
         // Anyone may have an account at a public provider, and must not be able to write to the Raft log.
-        if (login.groups().isEmpty() && login.policies().isEmpty()) {
+        if (mapping.grantsNothing()) {
             throw noPermissions(mapping);
         }
         return users.logInExternal(login).exceptionallyCompose(failure -> {
@@ -131,10 +150,11 @@ final class ExternalUsers {
     }
 
     /** Skips the step for a token that is older than the last login. From feature level 12, the state machine also checks that. */
-    private CompletionStage<UserInfo> unlessSuperseded(
+    private static CompletionStage<UserInfo> unlessSuperseded(
             ClaimMapping mapping, UserInfo user, Supplier<CompletionStage<UserInfo>> step) {
-        return users.findLastLogin(user)
-                .thenCompose(last -> mapping.isOlderThan(last) ? users.logInSuperseded(user, last) : step.get());
+        return mapping.isOlderThan(user.origin().orElseThrow().issuedMillis())
+                ? CompletableFuture.completedFuture(user)
+                : step.get();
     }
 
     /** A login that grants too many policies or groups fails, but still removes those that it no longer grants. */

@@ -2,6 +2,8 @@ package flare.auth.oidc;
 
 import static flare.auth.oidc.OidcException.Kind.DENIED;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import flare.auth.iam.UserService;
 import flare.metadata.ClusterSettings;
@@ -12,10 +14,12 @@ import flare.metadata.IdentityCommand;
 import flare.metadata.InMemoryMetadata;
 import flare.metadata.Metadata;
 import flare.metadata.Query;
+import flare.metadata.Session;
+import flare.metadata.codec.CommandSpecs;
 import flare.metadata.rows.Replica;
+import flare.model.Fault;
+import flare.model.FlareException;
 import flare.model.user.Change;
-import flare.model.user.ExternalIdentity;
-import flare.model.user.ExternalLogin;
 import flare.model.user.GroupName;
 import flare.model.user.PolicyName;
 import flare.model.user.ProviderGrants;
@@ -24,13 +28,14 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -38,6 +43,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that a login that overlaps a revocation does not undo it, before and after an upgrade is finalized. */
@@ -46,6 +52,14 @@ import org.junit.jupiter.params.provider.ValueSource;
 @ValueSource(ints = {11, 12})
 class ConcurrentRevocationTest extends ProviderFixture {
 
+    enum Revocation {
+        REMOVAL,
+        WITHDRAWAL,
+        REPLACEMENT
+    }
+
+    private static final Duration SHORT_TIMEOUT = Duration.ofMillis(200);
+    private static final int MAX_WAITING_LOGINS = 256;
     private static final GroupName ADMINS = new GroupName("admins");
     private static final GroupName DEVS = new GroupName("devs");
     private static final ProviderGrants REMAINING = new ProviderGrants(Set.of(), Set.of(DEVS));
@@ -56,6 +70,8 @@ class ConcurrentRevocationTest extends ProviderFixture {
     private final Replica replica;
     private final InMemoryMetadata metadata;
     private final UserService users;
+    private final OtherProcess other;
+    private final UserService otherUsers;
     private final UserInfo user;
 
     ConcurrentRevocationTest(int level, @TempDir Path directory) throws IOException {
@@ -63,6 +79,8 @@ class ConcurrentRevocationTest extends ProviderFixture {
         replica = new Replica(directory);
         metadata = new InMemoryMetadata(new ClusterSettings(1, 1 << 20, "x"), clock::millis, level, replica.state());
         users = service(metadata);
+        other = new OtherProcess();
+        otherUsers = service(other);
         await(users.policies().putGroup(ADMINS, Change.none()));
         await(users.policies().putGroup(DEVS, Change.none()));
         user = logIn(newToken());
@@ -76,106 +94,142 @@ class ConcurrentRevocationTest extends ProviderFixture {
     }
 
     @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void aLateLoginDoesNotRestoreARemovedUser(boolean changesUser) {
-        CompletionStage<UserInfo> login = startDelayedLogin(changesUser ? newTokenWithName() : newToken());
-        await(users.remove(user.id()));
+    @EnumSource
+    void aLateLoginDoesNotUndoARevocation(Revocation revocation) {
+        Providers.Verified token = newTokenWithName();
+        CompletionStage<UserInfo> login = startDelayedLogin(token);
+        CompletionStage<Void> revoked = revoke(revocation);
         loginCommit.complete(null);
+        await(revoked);
+        await(login.handle((result, failure) -> true));
+        assertRevoked(revocation);
 
-        assertFails(login, DENIED, "was removed");
-        assertThat(await(users.find(user.name()))).isEmpty();
+        await(new ExternalUsers(users).logInWithToken(token).handle((result, failure) -> true));
+        assertRevoked(revocation);
+        assertThat(logIn(newToken()).groups()).contains(ADMINS);
     }
 
     @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void aLateLoginDoesNotRestoreWithdrawnPermissions(boolean changesUser) {
-        CompletionStage<UserInfo> login = startDelayedLogin(changesUser ? newTokenWithName() : newToken());
-        await(withdraw());
+    @EnumSource
+    void aLoginThatCrashesAfterItsWriteDoesNotUndoARevocation(Revocation revocation) {
+        other.crashesAfterLogin = true;
+        startDelayedLogin(newTokenWithName());
+        CompletionStage<Void> revoked = revoke(revocation);
         loginCommit.complete(null);
+        other.expireSession();
+        await(revoked);
 
-        assertThat(await(login).providerGrants()).isEqualTo(REMAINING);
-        assertThat(storedGrants()).isEqualTo(REMAINING);
-
-        logIn(newToken());
-        assertThat(storedGrants()).isEqualTo(user.providerGrants());
+        assertRevoked(revocation);
     }
 
-    @Test
-    void overlappingLoginsLeaveTheGroupsOfOneToken() {
-        CompletionStage<UserInfo> login = startDelayedLogin(newTokenWithName());
-        logIn(newToken(List.of("dev")));
+    @ParameterizedTest
+    @EnumSource
+    void aLoginThatOutlivesItsSessionDoesNotUndoARevocation(Revocation revocation) {
+        other.crashesAfterLogin = true;
+        startDelayedLogin(newTokenWithName());
+        other.expireSession();
+        other.session = metadata.openSession("api-2");
+        await(revoke(revocation));
         loginCommit.complete(null);
 
-        assertThat(await(login).groups())
-                .isEqualTo(initialLevel < FeatureLevel.REVOCATIONS ? Set.of(ADMINS, DEVS) : Set.of(DEVS));
+        assertRevoked(revocation);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aLoginThatCommitsAfterItsTimeoutDoesNotUndoARevocation(Revocation revocation) {
+        ExternalUsers impatient = new ExternalUsers(new UserService(other, SHORT_TIMEOUT, clock));
+        assertFault(impatient.logInWithToken(newTokenWithName()), Fault.UNAVAILABLE, "the outcome is unknown");
+        CompletionStage<Void> revoked = revoke(revocation);
+        loginCommit.complete(null);
+        await(revoked);
+
+        assertRevoked(revocation);
     }
 
     @ParameterizedTest
     @CsvSource({"false, false", "false, true", "true, false", "true, true"})
-    void aRetryRepairsALoginThatCommittedAfterItFailed(boolean usesOlderToken, boolean upgrades) {
-        Providers.Verified older = newToken();
-        List<Command<?>> late = new ArrayList<>();
-        Metadata failing = new ForwardingMetadata(() -> metadata) {
-            @Override
-            public <R> CompletionStage<R> submit(Command<R> command, Duration limit) {
-                late.add(command);
-                return CompletableFuture.failedFuture(new IOException("The outcome is unknown"));
-            }
-        };
-        Providers.Verified token = newTokenWithName();
-        assertThat(new ExternalUsers(service(failing)).logInWithToken(token)).failsWithin(Duration.ofSeconds(30));
-        await(withdraw());
-        late.forEach(command -> await(metadata.submit(command)));
-        if (upgrades) {
-            finishUpgrade();
-        }
+    void theNewerOfTwoOverlappingLoginsSetsTheGroups(boolean onSameNode, boolean inBrowser) {
+        Providers.Verified olderToken = newTokenWithName();
+        CompletionStage<UserInfo> older = startDelayedLogin(olderToken);
+        ExternalUsers people = new ExternalUsers(onSameNode ? otherUsers : users);
+        Providers.Verified token = newToken(List.of("dev"));
+        CompletionStage<UserInfo> newer = inBrowser ? people.logIn(token) : people.logInWithToken(token);
+        loginCommit.complete(null);
+        await(older);
+        await(newer);
 
-        assertThat(logIn(usesOlderToken ? older : token).providerGrants()).isEqualTo(REMAINING);
+        assertThat(storedGrants().groups()).containsExactly(DEVS);
+        assertThat(logIn(olderToken).groups()).containsExactly(DEVS);
+    }
+
+    @Test
+    void aRevocationFailsInsteadOfOvertakingALogin() {
+        assumeLocking();
+        CompletionStage<UserInfo> login = startDelayedLogin(newTokenWithName());
+
+        assertFault(new UserService(metadata, SHORT_TIMEOUT, clock).remove(user.id()), Fault.SLOW_DOWN, "Try again");
+        loginCommit.complete(null);
+        await(login);
+        assertThat(await(new ExternalUsers(otherUsers).logInWithToken(newToken()))
+                        .id())
+                .isEqualTo(user.id());
+    }
+
+    @Test
+    void aFloodOfLoginsDoesNotDelayARevocation() {
+        assumeLocking();
+        Providers.Verified token = newToken();
+        startDelayedLogin(token);
+        List<CompletionStage<UserInfo>> waiting = Stream.generate(
+                        () -> new ExternalUsers(otherUsers).logInWithToken(token))
+                .limit(MAX_WAITING_LOGINS + 1)
+                .toList();
+        assertFault(waiting.get(MAX_WAITING_LOGINS), Fault.SLOW_DOWN, "Try again");
+
+        CompletionStage<Void> removal = otherUsers.remove(user.id());
+        loginCommit.complete(null);
+        await(removal);
+        waiting.subList(0, MAX_WAITING_LOGINS).forEach(login -> assertFails(login, DENIED, "was removed"));
+    }
+
+    @Test
+    void aRejectedReleaseOfTheLockIsRepeated() {
+        assumeLocking();
+        CompletionStage<UserInfo> login = startDelayedLogin(newTokenWithName());
+        other.rejectsNextControl = true;
+        loginCommit.complete(null);
+        await(login);
+
+        await(revoke(Revocation.REMOVAL));
+        assertThat(other.rejectsNextControl).isFalse();
+    }
+
+    @Test
+    void aStrangerWithoutPermissionsWritesNothing() {
+        long index = metadata.status().appliedIndex();
+        Providers.Verified token = undatedTokenOfAnotherPerson(List.of("unmapped"));
+
+        assertFails(new ExternalUsers(users).logInWithToken(token), DENIED, "no permissions");
+        assertFails(new ExternalUsers(users).logIn(token), DENIED, "no permissions");
+        assertThat(metadata.status().appliedIndex()).isEqualTo(index);
+    }
+
+    @Test
+    void aLoginAfterTheUpgradeWritesOnce() {
+        finishUpgrade();
+        long index = metadata.status().appliedIndex();
+
+        logIn(newToken());
+        assertThat(metadata.status().appliedIndex()).isEqualTo(index + 1);
     }
 
     @Test
     void aLoginDoesNotApplyHalfOfAFailedReplacement() {
         Providers.Verified token = newToken();
-        assertThat(replaceAdminsWith(users, "mistyped")).failsWithin(Duration.ofSeconds(30));
+        assertThat(replaceAdminsWith("mistyped")).failsWithin(Duration.ofSeconds(30));
 
         assertThat(logIn(token).groups()).contains(ADMINS);
-    }
-
-    @Test
-    void aLateLoginDoesNotRestoreAReplacedGroup() {
-        CompletionStage<UserInfo> login = startDelayedLogin(newTokenWithName());
-        await(replaceAdminsWith(users, "readonly"));
-        loginCommit.complete(null);
-
-        assertThat(await(login).groups()).containsExactly(DEVS);
-    }
-
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void aReplacementRepairsALoginThatCommitsRightAfterIt(boolean upgrades) {
-        CompletionStage<UserInfo> login = startDelayedLogin(newTokenWithName());
-        Metadata interleaved = new ForwardingMetadata(() -> metadata) {
-            @Override
-            public <R> CompletionStage<R> submit(Command<R> command, Duration limit) {
-                CompletionStage<R> committed = super.submit(command, limit);
-                if (!(command instanceof IdentityCommand.ChangeUser) || loginCommit.isDone()) {
-                    return committed;
-                }
-                return committed.thenCompose(result -> {
-                    loginCommit.complete(null);
-                    return login.thenApplyAsync(done -> {
-                        if (upgrades) {
-                            finishUpgrade();
-                        }
-                        return result;
-                    });
-                });
-            }
-        };
-
-        await(replaceAdminsWith(service(interleaved), "readonly"));
-
-        assertThat(storedGrants().groups()).containsExactly(DEVS);
     }
 
     @Test
@@ -183,7 +237,7 @@ class ConcurrentRevocationTest extends ProviderFixture {
         logIn(newToken(List.of("dev")));
         Providers.Verified token = newToken(List.of("adm"));
         CompletableFuture<Void> userRead = new CompletableFuture<>();
-        Metadata slow = new ForwardingMetadata(() -> metadata) {
+        Metadata slow = new ForwardingMetadata(() -> other) {
             @Override
             public <R> CompletionStage<R> read(Query<R> query) {
                 return super.read(query).thenCompose(result -> {
@@ -198,18 +252,6 @@ class ConcurrentRevocationTest extends ProviderFixture {
         loginCommit.complete(null);
 
         assertThat(await(second).groups()).containsExactly(ADMINS);
-    }
-
-    @Test
-    void theNewerOfTwoOverlappingTokensSetsItsGroupsAtItsNextLogin() {
-        logIn(newToken(List.of("dev")));
-        CompletionStage<UserInfo> older = startDelayedLogin(newToken(Map.of("groups", "dev", "name", "New Name")));
-        Providers.Verified newer = newToken(List.of("adm"));
-        logIn(newer);
-        loginCommit.complete(null);
-        await(older);
-
-        assertThat(logIn(newer).groups()).containsExactly(ADMINS);
     }
 
     @Test
@@ -242,39 +284,28 @@ class ConcurrentRevocationTest extends ProviderFixture {
     }
 
     @Test
-    void keepsAGroupThatALoginThroughAnOlderVersionRestored() {
-        await(withdraw());
-        Providers.Verified token = newTokenWithName();
-        ExternalIdentity origin = user.origin().orElseThrow();
-        await(users.logInExternal(new ExternalLogin(
-                user.profile(),
-                new ExternalIdentity(origin.provider(), origin.subject(), Map.of()),
-                Set.of(),
-                Set.of(ADMINS, DEVS))));
-        clock.move(Duration.ofMinutes(6));
-
-        assertThat(logIn(token).groups()).contains(ADMINS);
-    }
-
-    @Test
     void aLateLoginKeepsAGroupThatAnAdministratorAttachedAgain() {
         CompletionStage<UserInfo> login = startDelayedLogin(newTokenWithName());
-        await(withdraw());
-        await(users.policies().changeUser(user.id(), Change.none(), Change.adding(Set.of(ADMINS))));
+        CompletionStage<Void> attached = withdraw()
+                .thenCompose(
+                        done -> users.policies().changeUser(user.id(), Change.none(), Change.adding(Set.of(ADMINS))));
         loginCommit.complete(null);
+        await(attached);
 
         assertThat(await(login).groups()).containsExactlyInAnyOrder(ADMINS, DEVS);
+        assertThat(await(users.find(user.id())).orElseThrow().groups()).contains(ADMINS);
     }
 
     @Test
     void aLateLoginKeepsTheUserThatANewerLoginCreated() {
         CompletionStage<UserInfo> login = startDelayedLogin(newTokenWithName());
+        other.expireSession();
         await(users.remove(user.id()));
         UserInfo created = logIn(newToken());
         loginCommit.complete(null);
 
-        assertFails(login, DENIED, "was removed");
-        assertThat(await(users.find(created.id()))).isPresent();
+        assertFault(login, Fault.UNAVAILABLE, "not live");
+        assertThat(await(users.find(created.id()))).contains(created);
     }
 
     @Test
@@ -321,18 +352,16 @@ class ConcurrentRevocationTest extends ProviderFixture {
     }
 
     @Test
-    void aSessionDoesNotLackADenyThatAConcurrentLoginRemoved() {
+    void aConcurrentLoginWithAnOlderTokenDoesNotRemoveADeny() {
         addDenyToAdmins();
         Providers.Verified older = newToken(List.of("dev"));
         CompletionStage<UserInfo> login = startDelayedLogin(newToken());
-        logIn(older);
+        CompletionStage<UserInfo> concurrent = new ExternalUsers(users).logInWithToken(older);
         loginCommit.complete(null);
+        await(concurrent);
 
-        if (initialLevel < FeatureLevel.REVOCATIONS) {
-            assertFails(login, DENIED, "with a Deny");
-        } else {
-            assertThat(await(login).groups()).contains(ADMINS);
-        }
+        assertThat(await(login).groups()).contains(ADMINS);
+        assertThat(storedGrants().groups()).contains(ADMINS);
     }
 
     @Test
@@ -372,17 +401,38 @@ class ConcurrentRevocationTest extends ProviderFixture {
 
     /** Returns when the login has made its checks. Its command then waits for {@link #loginCommit}. */
     private CompletionStage<UserInfo> startDelayedLogin(Providers.Verified token) {
-        CompletableFuture<Void> submitted = new CompletableFuture<>();
-        Metadata slow = new ForwardingMetadata(() -> metadata) {
-            @Override
-            public <R> CompletionStage<R> submit(Command<R> command, Duration limit) {
-                submitted.complete(null);
-                return loginCommit.thenCompose(released -> super.submit(command, limit));
-            }
-        };
-        CompletionStage<UserInfo> login = new ExternalUsers(service(slow)).logInWithToken(token);
-        await(submitted);
+        CompletionStage<UserInfo> login = new ExternalUsers(otherUsers).logInWithToken(token);
+        assertThat(other.loginSubmitted).succeedsWithin(Duration.ofSeconds(30));
         return login;
+    }
+
+    private void assumeLocking() {
+        assumeTrue(initialLevel < FeatureLevel.REVOCATIONS, "Accounts are locked only below level 12");
+    }
+
+    private CompletionStage<Void> revoke(Revocation revocation) {
+        return switch (revocation) {
+            case REMOVAL -> users.remove(user.id());
+            case WITHDRAWAL -> withdraw();
+            case REPLACEMENT -> replaceAdminsWith("readonly");
+        };
+    }
+
+    private void assertRevoked(Revocation revocation) {
+        switch (revocation) {
+            case REMOVAL ->
+                assertThat(await(users.findByOrigin("corp", "subject-1"))).isEmpty();
+            case WITHDRAWAL -> assertThat(storedGrants()).isEqualTo(REMAINING);
+            case REPLACEMENT -> assertThat(storedGrants().groups()).containsExactly(DEVS);
+        }
+    }
+
+    private static void assertFault(CompletionStage<?> stage, Fault fault, String message) {
+        assertThatThrownBy(() -> await(stage))
+                .cause()
+                .hasMessageContaining(message)
+                .isInstanceOfSatisfying(
+                        FlareException.class, error -> assertThat(error.fault()).isEqualTo(fault));
     }
 
     private CompletionStage<Void> withdraw() {
@@ -393,8 +443,8 @@ class ConcurrentRevocationTest extends ProviderFixture {
                         Change.removing(Set.of(ADMINS)));
     }
 
-    private CompletionStage<Void> replaceAdminsWith(UserService service, String policy) {
-        return service.policies()
+    private CompletionStage<Void> replaceAdminsWith(String policy) {
+        return users.policies()
                 .changeUser(user.id(), Change.adding(Set.of(new PolicyName(policy))), Change.removing(Set.of(ADMINS)));
     }
 
@@ -418,7 +468,6 @@ class ConcurrentRevocationTest extends ProviderFixture {
         return newToken(Map.of("groups", groups));
     }
 
-    /** A login with this token must write the user's row, because it changes the display name. */
     private Providers.Verified newTokenWithName() {
         return newToken(Map.of("groups", List.of("adm", "dev"), "name", "New Name"));
     }
@@ -429,5 +478,54 @@ class ConcurrentRevocationTest extends ProviderFixture {
         all.put("iat", clock.instant().getEpochSecond());
         all.put("policy", List.of("readwrite", "unknown"));
         return await(providers.verify(mock.token(all)));
+    }
+
+    /** A second API process with its own session. Its first login waits for {@link #loginCommit} on the way to the log. */
+    private final class OtherProcess extends ForwardingMetadata {
+
+        final CompletableFuture<Void> loginSubmitted = new CompletableFuture<>();
+        volatile Session session = metadata.openSession("api-2");
+        volatile boolean crashesAfterLogin;
+        volatile boolean rejectsNextControl;
+
+        OtherProcess() {
+            super(() -> metadata);
+        }
+
+        void expireSession() {
+            await(metadata.submit(new Command.ExpireSession(session.id(), metadata.term())));
+        }
+
+        @Override
+        public Session session() {
+            return session;
+        }
+
+        @Override
+        public <R> CompletionStage<R> submit(Command<R> command, Duration limit) {
+            return send(() -> session.id(), command, limit);
+        }
+
+        @Override
+        public <R> CompletionStage<R> submitInSession(long id, Command<R> command, Duration limit) {
+            return send(() -> id, command, limit);
+        }
+
+        private <R> CompletionStage<R> send(LongSupplier id, Command<R> command, Duration limit) {
+            if (command instanceof Command.ControlWorker && rejectsNextControl) {
+                rejectsNextControl = false;
+                return CompletableFuture.failedFuture(new FlareException(Fault.SLOW_DOWN, "The queue is full"));
+            }
+            if (!(command instanceof IdentityCommand.LogInExternal) || loginSubmitted.isDone()) {
+                return metadata.submitInSession(id.getAsLong(), command, limit);
+            }
+            int level = await(read(new Query.GetCluster())).orElseThrow().featureLevel();
+            Command<R> allowed = CommandSpecs.of(command).allowedAt(level, command);
+            loginSubmitted.complete(null);
+            return loginCommit.thenCompose(released -> {
+                CompletionStage<R> outcome = metadata.submitInSession(id.getAsLong(), allowed, limit);
+                return crashesAfterLogin ? new CompletableFuture<R>() : outcome;
+            });
+        }
     }
 }

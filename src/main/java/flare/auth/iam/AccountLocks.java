@@ -1,0 +1,226 @@
+package flare.auth.iam;
+
+import flare.metadata.Command;
+import flare.metadata.Command.WorkerAction;
+import flare.metadata.FeatureLevel;
+import flare.metadata.ForwardingMetadata;
+import flare.metadata.Query;
+import flare.model.Fault;
+import flare.model.FlareException;
+import flare.telemetry.LogMarkers;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Cluster-wide locks for the accounts at identity providers. Below {@link FeatureLevel#REVOCATIONS}, the state machine
+ * applies every login, so the checks and the write of a login must not overlap another login or a revocation.
+ *
+ * <p>Each session has a ticket for each lock, stored as the state of a worker that does not exist. Starting that worker
+ * draws a number from the log, and pausing it returns the ticket. The lowest ticket of a live session holds the lock.
+ *
+ * <p>No write of a holder takes effect after the lock has passed on: the holder writes only in the session of its ticket,
+ * and returns the ticket only when the outcomes of all its writes are known.
+ */
+final class AccountLocks {
+
+    enum Purpose {
+        LOGIN,
+        /** Skips this process's queue and its limit, so that a person cannot prevent a revocation by logging in. */
+        REVOCATION
+    }
+
+    private static final Logger LOG = LoggerFactory.getLogger(AccountLocks.class);
+
+    /** Accounts share locks, because the rows of workers cannot be deleted. All processes must use the same number. */
+    private static final int LOCKS = 64;
+
+    private static final int MAX_WAITING_LOGINS = 256;
+    private static final long MIN_BACKOFF_MILLIS = 2;
+    private static final long MAX_BACKOFF_MILLIS = 200;
+    private static final long NO_SESSION = 0;
+
+    private final IdentityStore store;
+
+    /** The requests that wait for this process's ticket. A lock has an entry while its ticket is in use. */
+    private final Map<Integer, Deque<CompletableFuture<Boolean>>> queues = new HashMap<>();
+
+    AccountLocks(IdentityStore store) {
+        this.store = store;
+    }
+
+    /**
+     * Runs the step with the account's lock. Fails with SLOW_DOWN if the lock is not free within the commit timeout.
+     *
+     * @param step must write only through the store that it receives, and must not request another lock
+     */
+    <T> CompletionStage<T> run(String account, Purpose purpose, Function<IdentityStore, CompletionStage<T>> step) {
+        int lock = Math.floorMod(account.hashCode(), LOCKS);
+        long deadlineNanos = System.nanoTime() + store.commitTimeout().toNanos();
+        return awaitTurn(lock, purpose).thenCompose(hasTurn -> {
+            if (!hasTurn) {
+                throw busy();
+            }
+            Ticket ticket = new Ticket(lock, findSession());
+            IdentityStore fenced = new IdentityStore(ticket, store.commitTimeout());
+            return fenced.submit(new Command.ControlWorker(ticket.worker(), WorkerAction.START))
+                    .thenCompose(drawn -> store.read(new Query.GetWorker(ticket.worker())))
+                    .thenCompose(own -> awaitEarlierTickets(lock, own.started(), deadlineNanos, MIN_BACKOFF_MILLIS))
+                    .thenCompose(locked -> step.apply(fenced))
+                    .whenComplete((result, failure) -> {
+                        var unused = ticket.release().thenRun(() -> passTurn(lock));
+                    });
+        });
+    }
+
+    /** Returns false if the queue is full or the wait has timed out. */
+    private synchronized CompletionStage<Boolean> awaitTurn(int lock, Purpose purpose) {
+        Deque<CompletableFuture<Boolean>> queue = queues.putIfAbsent(lock, new ArrayDeque<>());
+        if (queue == null) {
+            return CompletableFuture.completedFuture(true);
+        }
+        queue.removeIf(CompletableFuture::isDone);
+        CompletableFuture<Boolean> turn = new CompletableFuture<>();
+        if (purpose == Purpose.REVOCATION) {
+            queue.addFirst(turn);
+        } else if (queue.size() < MAX_WAITING_LOGINS) {
+            queue.addLast(turn);
+        } else {
+            return CompletableFuture.completedFuture(false);
+        }
+        return turn.completeOnTimeout(false, store.commitTimeout().toMillis(), TimeUnit.MILLISECONDS);
+    }
+
+    private synchronized void passTurn(int lock) {
+        CompletableFuture<Boolean> next =
+                Optional.ofNullable(queues.get(lock)).orElseThrow().poll();
+        if (next == null) {
+            queues.remove(lock);
+            return;
+        }
+        var unused = CompletableFuture.runAsync(() -> {
+            if (!next.complete(true)) {
+                passTurn(lock);
+            }
+        });
+    }
+
+    private CompletionStage<Void> awaitEarlierTickets(int lock, long number, long deadlineNanos, long backoffMillis) {
+        return findEarlierTicket(lock, number).thenCompose(holder -> {
+            if (holder.isEmpty()) {
+                return CompletableFuture.allOf();
+            }
+            if (System.nanoTime() - deadlineNanos > 0) {
+                LOG.warn(
+                        LogMarkers.REPEATING,
+                        "A login or revocation has timed out waiting for an account lock of session {} ({})",
+                        holder.get().id(),
+                        holder.get()
+                                .url()
+                                .map(Object::toString)
+                                .orElse(holder.get().process()));
+                throw busy();
+            }
+            long nextMillis = Math.min(2 * backoffMillis, MAX_BACKOFF_MILLIS);
+            return delay(backoffMillis)
+                    .thenCompose(waited -> awaitEarlierTickets(lock, number, deadlineNanos, nextMillis));
+        });
+    }
+
+    /** The reads need no common snapshot, because every ticket that is drawn from now on has a higher number. */
+    private CompletionStage<Optional<Query.SessionInfo>> findEarlierTicket(int lock, long number) {
+        return store.read(new Query.ListSessions()).thenCompose(sessions -> {
+            CompletionStage<Optional<Query.SessionInfo>> result = CompletableFuture.completedFuture(Optional.empty());
+            for (Query.SessionInfo session : sessions.live()) {
+                result = result.thenCombine(
+                        store.read(new Query.GetWorker(workerName(lock, session.id()))),
+                        (found, ticket) -> !ticket.paused() && ticket.started() > 0 && ticket.started() < number
+                                ? Optional.of(session)
+                                : found);
+            }
+            return result;
+        });
+    }
+
+    private long findSession() {
+        try {
+            return store.metadata().session().id();
+        } catch (FlareException noSession) {
+            LOG.debug("This process has no session for an account lock", noSession);
+            return NO_SESSION;
+        }
+    }
+
+    private static String workerName(int lock, long session) {
+        return CursorStore.workerName("lock/" + lock + "/" + session);
+    }
+
+    private static CompletionStage<Void> delay(long millis) {
+        return CompletableFuture.runAsync(() -> {}, CompletableFuture.delayedExecutor(millis, TimeUnit.MILLISECONDS));
+    }
+
+    private static FlareException busy() {
+        return new FlareException(
+                        Fault.SLOW_DOWN,
+                        "Cannot change the user, because earlier logins or revocations have not finished. Try again")
+                .shownToClients();
+    }
+
+    /** One use of a lock. As a view of the metadata, it binds the holder's writes to the session and tracks them. */
+    private final class Ticket extends ForwardingMetadata {
+
+        private final int lock;
+        private final long session;
+        private CompletableFuture<Void> writes = CompletableFuture.allOf();
+
+        Ticket(int lock, long session) {
+            super(store::metadata);
+            this.lock = lock;
+            this.session = session;
+        }
+
+        String worker() {
+            return workerName(lock, session);
+        }
+
+        @Override
+        public <R> CompletionStage<R> submit(Command<R> command, Duration limit) {
+            CompletableFuture<R> outcome =
+                    submitInSession(session, command, limit).toCompletableFuture();
+            synchronized (this) {
+                writes = CompletableFuture.allOf(writes, outcome);
+            }
+            return outcome;
+        }
+
+        /** Waits for the outcomes of all writes, because a write can commit after its caller's timeout. Never fails. */
+        CompletionStage<Void> release() {
+            CompletableFuture<Void> submitted;
+            synchronized (this) {
+                submitted = writes;
+            }
+            return submitted.handle((done, reportedToCaller) -> true).thenCompose(settled -> returnTicket());
+        }
+
+        /** Retries for as long as the session lasts, because the ticket blocks the other processes until then. */
+        private CompletionStage<Void> returnTicket() {
+            return submitInSession(session, new Command.ControlWorker(worker(), WorkerAction.PAUSE), NO_LIMIT)
+                    .thenRun(() -> {})
+                    .exceptionallyCompose(failure -> {
+                        LOG.debug("Cannot release account lock {} of session {}", lock, session, failure);
+                        return session != NO_SESSION && session == findSession()
+                                ? delay(MAX_BACKOFF_MILLIS).thenCompose(waited -> returnTicket())
+                                : CompletableFuture.allOf();
+                    });
+        }
+    }
+}
