@@ -67,7 +67,8 @@ public sealed interface IdentityCommand extends Command.Identity {
      * Creates or updates the user of an account at an identity provider. The login's policies and groups replace those
      * of the previous login, and those that an administrator attached remain. Fails with LIMIT_EXCEEDED. For a new
      * user, it also fails with USER_ALREADY_EXISTS, or with ACCESS_DENIED if none of the policies and groups exist,
-     * or with PRECONDITION_FAILED if the account's user was removed after the token was issued.
+     * or with PRECONDITION_FAILED if the account's user was removed after the token was issued. From
+     * {@link FeatureLevel#REVOCATIONS}, a login without a source fails with UNAVAILABLE.
      *
      * @param secret the session secret for a new user
      */

@@ -5,6 +5,7 @@ import static flare.metadata.state.PolicyCommands.changed;
 import static flare.metadata.state.PolicyCommands.without;
 
 import flare.metadata.Command;
+import flare.metadata.FeatureLevel;
 import flare.metadata.HandlerTable;
 import flare.metadata.IdentityCommand;
 import flare.metadata.codec.IdentityCodec;
@@ -65,6 +66,11 @@ final class LoginCommands {
 
     Command.Done logIn(IdentityCommand.LogInExternal logIn) {
         ExternalLogin login = logIn.login();
+        // Such a login relies on an account lock, which revocations no longer take.
+        ApplyContext.require(
+                login.source() != ExternalLogin.Source.UNKNOWN || !users.hasLevel(FeatureLevel.REVOCATIONS),
+                Fault.UNAVAILABLE,
+                () -> "The upgrade was finalized during the login. Try again");
         ExternalIdentity identity = login.identity();
         List<String> policies = IdentityCodec.encodeNames(login.policies().stream()
                 .filter(name -> !name.equals(PolicyName.OWN_KEYS) && IdentityRows.hasPolicy(batch, name))

@@ -140,7 +140,7 @@ final class UserCommands {
         }
     }
 
-    private boolean hasLevel(int level) {
+    boolean hasLevel(int level) {
         ClusterState state = cluster.cluster();
         return state != null && state.featureLevel() >= level;
     }

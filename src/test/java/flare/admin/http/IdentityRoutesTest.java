@@ -153,7 +153,8 @@ class IdentityRoutesTest extends IdentityRoutesFixture {
                         profile,
                         new ExternalIdentity("corp", "7", Map.of()),
                         Set.of(new PolicyName("photos")),
-                        Set.of()))
+                        Set.of(),
+                        ExternalLogin.Source.BROWSER))
                 .toCompletableFuture()
                 .join();
         String keys = "/admin/users/eve@corp/keys";

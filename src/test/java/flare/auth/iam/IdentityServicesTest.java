@@ -109,8 +109,12 @@ class IdentityServicesTest {
 
     private CompletionStage<UserInfo> logIn(char id, String name, Set<GroupName> groups) {
         UserProfile profile = profile(new CanonicalId(String.valueOf(id).repeat(64)), name);
-        return users.logInExternal(
-                new ExternalLogin(profile, new ExternalIdentity("corp", "1234", Map.of()), Set.of(), groups));
+        return users.logInExternal(new ExternalLogin(
+                profile,
+                new ExternalIdentity("corp", "1234", Map.of()),
+                Set.of(),
+                groups,
+                ExternalLogin.Source.BROWSER));
     }
 
     @Test

@@ -148,6 +148,18 @@ class ConcurrentRevocationTest extends ProviderFixture {
     }
 
     @ParameterizedTest
+    @EnumSource
+    void aLoginThatCommitsAfterTheUpgradeDoesNotUndoARevocation(Revocation revocation) {
+        other.crashesAfterLogin = true;
+        startDelayedLogin(newTokenWithName());
+        finishUpgrade();
+        await(revoke(revocation));
+        loginCommit.complete(null);
+
+        assertRevoked(revocation);
+    }
+
+    @ParameterizedTest
     @CsvSource({"false, false", "false, true", "true, false", "true, true"})
     void theNewerOfTwoOverlappingLoginsSetsTheGroups(boolean onSameNode, boolean inBrowser) {
         Providers.Verified olderToken = newTokenWithName();

@@ -44,6 +44,9 @@ final class ModelUsers {
 
     Command.Done execute(Command<?> command, long version, Instant now, int level) {
         serial = level >= 12 ? version : 0;
+        if (level >= 12 && command instanceof IdentityCommand.LogInExternal logIn) {
+            ModelEntry.require(logIn.login().source() != ExternalLogin.Source.UNKNOWN, Fault.UNAVAILABLE, "no source");
+        }
         if (command instanceof Command.RemoveUser remove) {
             ModelUser user = get(remove.user());
             all.remove(remove.user());
