@@ -18,22 +18,28 @@ import java.util.stream.Stream;
 record ReducingLogins(CursorStore cursors) {
 
     private static final String MILLIS = "millis";
+    private static final String PREVIOUS_MILLIS = "previous-millis";
 
     /** Must complete before the login is submitted. */
     CompletionStage<Void> record(UserInfo before, long millis) {
-        return cursors.save(
-                key(before), new WorkerCursor(fingerprint(before.providerGrants()), Map.of(MILLIS, millis)));
+        return findCutoff(before)
+                .thenCompose(previous -> cursors.save(
+                        key(before),
+                        new WorkerCursor(
+                                fingerprint(before.providerGrants()),
+                                Map.of(MILLIS, millis, PREVIOUS_MILLIS, previous))));
     }
 
     /**
-     * Returns the time up to which tokens must not add grants. Returns 0 if the recorded login has not been applied to
-     * {@code user}, because a retry of that login would otherwise remove a Deny without adding its replacement.
+     * Returns the time up to which tokens must not add grants. Returns the previous cutoff if the recorded login has not been
+     * applied to {@code user}, because a retry of that login would otherwise remove a Deny without adding its replacement.
      */
     CompletionStage<Long> findCutoff(UserInfo user) {
         long issuedMillis = user.origin().map(ExternalIdentity::issuedMillis).orElse(0L);
         return cursors.read(key(user)).thenApply(stored -> {
             boolean isOlder = issuedMillis > 0 && issuedMillis < stored.number(MILLIS);
-            return isOlder || stored.position().equals(fingerprint(user.providerGrants())) ? 0L : stored.number(MILLIS);
+            boolean isApplied = !isOlder && !stored.position().equals(fingerprint(user.providerGrants()));
+            return stored.number(isApplied ? MILLIS : PREVIOUS_MILLIS);
         });
     }
 

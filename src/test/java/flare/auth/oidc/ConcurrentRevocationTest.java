@@ -287,6 +287,17 @@ class ConcurrentRevocationTest extends ProviderFixture {
     }
 
     @Test
+    void anInterruptedLoginDoesNotLetATokenOfTheSameSecondRestoreAGroup() {
+        Providers.Verified first = newToken();
+        clock.move(Duration.ofSeconds(-1));
+        logIn(newToken(List.of("dev")));
+        startDelayedLogin(newToken(List.of("unmapped")));
+        other.expireSession();
+
+        assertThat(logIn(first).groups()).containsExactly(DEVS);
+    }
+
+    @Test
     void aUsedTokenDoesNotRestoreAGroupIfTheProviderSendsNoIssueTimes() {
         Providers.Verified first = undatedTokenOfAnotherPerson(List.of("adm", "dev"));
         logIn(first);
