@@ -404,7 +404,7 @@ class ClusterChecksTest {
         peer("b", "follower", true, 0);
         peer("c", "unreachable", true, -1);
         assertThat(onlyBad(look(new RaftCheck(metadata, false, true, true))).wayOut())
-                .contains("reinstall", "'flare raft remove c'")
+                .contains("reinstall", "'flare machine retire c'")
                 .doesNotContain("--replace");
     }
 
