@@ -35,16 +35,20 @@ final class AccountLocks {
 
     enum Purpose {
         LOGIN,
-        /** Skips this process's queue and its limit, so that a person cannot prevent a revocation by logging in. */
+        /** Goes to the front of this process's queue, even if it is full, so that a person cannot prevent a revocation by logging in. */
         REVOCATION
     }
+
+    /** @param turn completes with true when the request may use the ticket, or with false after a timeout */
+    private record Waiter(String account, CompletableFuture<Boolean> turn) {}
 
     private static final Logger LOG = LoggerFactory.getLogger(AccountLocks.class);
 
     /** Accounts share locks, because the rows of workers cannot be deleted. All processes must use the same number. */
     private static final int LOCKS = 64;
 
-    private static final int MAX_WAITING_LOGINS = 256;
+    private static final int MAX_WAITING_PER_ACCOUNT = 256;
+    private static final int MAX_WAITING_PER_LOCK = 1024;
     private static final long MIN_BACKOFF_MILLIS = 2;
     private static final long MAX_BACKOFF_MILLIS = 200;
     private static final long NO_SESSION = 0;
@@ -52,7 +56,7 @@ final class AccountLocks {
     private final IdentityStore store;
 
     /** The requests that wait for this process's ticket. A lock has an entry while its ticket is in use. */
-    private final Map<Integer, Deque<CompletableFuture<Boolean>>> queues = new HashMap<>();
+    private final Map<Integer, Deque<Waiter>> queues = new HashMap<>();
 
     AccountLocks(IdentityStore store) {
         this.store = store;
@@ -66,11 +70,12 @@ final class AccountLocks {
     <T> CompletionStage<T> run(String account, Purpose purpose, Function<IdentityStore, CompletionStage<T>> step) {
         int lock = Math.floorMod(account.hashCode(), LOCKS);
         long deadlineNanos = System.nanoTime() + store.commitTimeout().toNanos();
-        return awaitTurn(lock, purpose).thenCompose(hasTurn -> {
+        return awaitTurn(lock, account, purpose).thenCompose(hasTurn -> {
             if (!hasTurn) {
-                throw busy();
+                throw createBusyError();
             }
-            Ticket ticket = new Ticket(lock, findSession());
+            // Read-only metadata would also reject the return of the ticket, which is not retried without a session.
+            Ticket ticket = new Ticket(lock, store.metadata().lostFiles().isPresent() ? NO_SESSION : findSession());
             IdentityStore fenced = new IdentityStore(ticket, store.commitTimeout());
             return fenced.submit(new Command.ControlWorker(ticket.worker(), WorkerAction.START))
                     .thenCompose(drawn -> store.read(new Query.GetWorker(ticket.worker())))
@@ -83,32 +88,39 @@ final class AccountLocks {
     }
 
     /** Returns false if the queue is full or the wait has timed out. */
-    private synchronized CompletionStage<Boolean> awaitTurn(int lock, Purpose purpose) {
-        Deque<CompletableFuture<Boolean>> queue = queues.putIfAbsent(lock, new ArrayDeque<>());
+    private synchronized CompletionStage<Boolean> awaitTurn(int lock, String account, Purpose purpose) {
+        Deque<Waiter> queue = queues.putIfAbsent(lock, new ArrayDeque<>());
         if (queue == null) {
             return CompletableFuture.completedFuture(true);
         }
-        queue.removeIf(CompletableFuture::isDone);
+        queue.removeIf(waiter -> waiter.turn().isDone());
         CompletableFuture<Boolean> turn = new CompletableFuture<>();
         if (purpose == Purpose.REVOCATION) {
-            queue.addFirst(turn);
-        } else if (queue.size() < MAX_WAITING_LOGINS) {
-            queue.addLast(turn);
+            queue.addFirst(new Waiter(account, turn));
+        } else if (acceptsLogin(queue, account)) {
+            queue.addLast(new Waiter(account, turn));
         } else {
             return CompletableFuture.completedFuture(false);
         }
         return turn.completeOnTimeout(false, store.commitTimeout().toMillis(), TimeUnit.MILLISECONDS);
     }
 
+    private static boolean acceptsLogin(Deque<Waiter> queue, String account) {
+        return queue.size() < MAX_WAITING_PER_LOCK
+                && queue.stream()
+                                .filter(waiter -> waiter.account().equals(account))
+                                .count()
+                        < MAX_WAITING_PER_ACCOUNT;
+    }
+
     private synchronized void passTurn(int lock) {
-        CompletableFuture<Boolean> next =
-                Optional.ofNullable(queues.get(lock)).orElseThrow().poll();
+        Waiter next = Optional.ofNullable(queues.get(lock)).orElseThrow().poll();
         if (next == null) {
             queues.remove(lock);
             return;
         }
         var unused = CompletableFuture.runAsync(() -> {
-            if (!next.complete(true)) {
+            if (!next.turn().complete(true)) {
                 passTurn(lock);
             }
         });
@@ -128,7 +140,7 @@ final class AccountLocks {
                                 .url()
                                 .map(Object::toString)
                                 .orElse(holder.get().process()));
-                throw busy();
+                throw createBusyError();
             }
             long nextMillis = Math.min(2 * backoffMillis, MAX_BACKOFF_MILLIS);
             return delay(backoffMillis)
@@ -153,7 +165,9 @@ final class AccountLocks {
 
     private long findSession() {
         try {
-            return store.metadata().session().id();
+            return store.metadata().status().sessionLive()
+                    ? store.metadata().session().id()
+                    : NO_SESSION;
         } catch (FlareException noSession) {
             LOG.debug("This process has no session for an account lock", noSession);
             return NO_SESSION;
@@ -168,10 +182,10 @@ final class AccountLocks {
         return CompletableFuture.runAsync(() -> {}, CompletableFuture.delayedExecutor(millis, TimeUnit.MILLISECONDS));
     }
 
-    private static FlareException busy() {
+    private static FlareException createBusyError() {
         return new FlareException(
                         Fault.SLOW_DOWN,
-                        "Cannot change the user, because earlier logins or revocations have not finished. Try again")
+                        "Earlier logins or revocations have not finished, and they run one at a time until the upgrade is finalized. Try again")
                 .shownToClients();
     }
 
@@ -208,18 +222,22 @@ final class AccountLocks {
             synchronized (this) {
                 submitted = writes;
             }
-            return submitted.handle((done, reportedToCaller) -> true).thenCompose(settled -> returnTicket());
+            CompletableFuture<Void> returned = new CompletableFuture<>();
+            var unused = submitted.whenComplete((done, reportedToCaller) -> returnTicket(returned));
+            return returned;
         }
 
         /** Retries for as long as the session lasts, because the ticket blocks the other processes until then. */
-        private CompletionStage<Void> returnTicket() {
-            return submitInSession(session, new Command.ControlWorker(worker(), WorkerAction.PAUSE), NO_LIMIT)
-                    .thenRun(() -> {})
-                    .exceptionallyCompose(failure -> {
+        private void returnTicket(CompletableFuture<Void> returned) {
+            var unused = submitInSession(session, new Command.ControlWorker(worker(), WorkerAction.PAUSE), NO_LIMIT)
+                    .whenComplete((done, failure) -> {
+                        if (failure == null || session == NO_SESSION || session != findSession()) {
+                            returned.complete(null);
+                            return;
+                        }
                         LOG.debug("Cannot release account lock {} of session {}", lock, session, failure);
-                        return session != NO_SESSION && session == findSession()
-                                ? delay(MAX_BACKOFF_MILLIS).thenCompose(waited -> returnTicket())
-                                : CompletableFuture.allOf();
+                        CompletableFuture.delayedExecutor(MAX_BACKOFF_MILLIS, TimeUnit.MILLISECONDS)
+                                .execute(() -> returnTicket(returned));
                     });
         }
     }

@@ -19,15 +19,27 @@ record ReducingLogins(CursorStore cursors) {
 
     private static final String MILLIS = "millis";
     private static final String PREVIOUS_MILLIS = "previous-millis";
+    private static final String ISSUED_MILLIS = "issued-millis";
 
-    /** Must complete before the login is submitted. */
-    CompletionStage<Void> record(UserInfo before, long millis) {
+    /**
+     * Must complete before the login is submitted.
+     *
+     * @param issuedMillis the issue time of the login's token, or 0 to use {@code nowMillis} as the cutoff
+     */
+    CompletionStage<Void> record(UserInfo before, long issuedMillis, long nowMillis) {
+        long millis = issuedMillis > 0 ? issuedMillis : nowMillis;
         return findCutoff(before)
                 .thenCompose(previous -> cursors.save(
                         key(before),
                         new WorkerCursor(
                                 fingerprint(before.providerGrants()),
-                                Map.of(MILLIS, millis, PREVIOUS_MILLIS, previous))));
+                                Map.of(
+                                        MILLIS,
+                                        Math.max(millis, previous),
+                                        PREVIOUS_MILLIS,
+                                        previous,
+                                        ISSUED_MILLIS,
+                                        issuedMillis))));
     }
 
     /**
@@ -37,7 +49,7 @@ record ReducingLogins(CursorStore cursors) {
     CompletionStage<Long> findCutoff(UserInfo user) {
         long issuedMillis = user.origin().map(ExternalIdentity::issuedMillis).orElse(0L);
         return cursors.read(key(user)).thenApply(stored -> {
-            boolean isOlder = issuedMillis > 0 && issuedMillis < stored.number(MILLIS);
+            boolean isOlder = issuedMillis > 0 && issuedMillis < stored.number(ISSUED_MILLIS);
             boolean isApplied = !isOlder && !stored.position().equals(fingerprint(user.providerGrants()));
             return stored.number(isApplied ? MILLIS : PREVIOUS_MILLIS);
         });

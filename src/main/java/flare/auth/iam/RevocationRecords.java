@@ -89,9 +89,7 @@ final class RevocationRecords {
         }
         long issuedMillis = login.identity().issuedMillis();
         return areNeeded()
-                .thenCompose(needed -> needed
-                        ? reducingLogins.record(user, issuedMillis > 0 ? issuedMillis : clock.millis())
-                        : done());
+                .thenCompose(needed -> needed ? reducingLogins.record(user, issuedMillis, clock.millis()) : done());
     }
 
     CompletionStage<TokenCutoffs> findCutoffs(String provider, String subject, Optional<UserInfo> user) {

@@ -215,13 +215,13 @@ public final class UserService {
      *
      * @param login must use only the service that it receives, and must not revoke anything
      */
-    public <T> CompletionStage<T> serializeLogin(
+    public <T> CompletionStage<T> withLoginLock(
             String provider, String subject, Function<UserService, CompletionStage<T>> login) {
-        return serialize(provider, subject, AccountLocks.Purpose.LOGIN, login);
+        return withAccountLock(provider, subject, AccountLocks.Purpose.LOGIN, login);
     }
 
     /** From feature level 12, no lock is needed, because the state machine repeats the checks. */
-    private <T> CompletionStage<T> serialize(
+    private <T> CompletionStage<T> withAccountLock(
             String provider,
             String subject,
             AccountLocks.Purpose purpose,
@@ -239,17 +239,16 @@ public final class UserService {
      * groups replace those of the previous login, and those that an administrator attached remain. The result may be a
      * user who is disabled or has no permissions. Fails with LIMIT_EXCEEDED. For a new user, it also fails with
      * USER_ALREADY_EXISTS, or with ACCESS_DENIED if none of the policies and groups exist. Call it within
-     * {@link #serializeLogin}.
+     * {@link #withLoginLock}.
      */
     public CompletionStage<UserInfo> logInExternal(ExternalLogin login) {
         return findByOrigin(login.identity().provider(), login.identity().subject())
-                .thenCompose(user ->
-                        user.isPresent() ? CompletableFuture.completedFuture(false) : revocations.isNameReserved(login))
-                .thenCompose(isReserved -> {
-                    if (isReserved) {
+                .thenCompose(user -> user.isPresent() ? CompletableFuture.completedFuture(false) : isNameTaken(login))
+                .thenCompose(isTaken -> {
+                    if (isTaken) {
                         throw new FlareException(
                                 Fault.USER_ALREADY_EXISTS,
-                                "The name " + login.profile().name() + " belonged to another user");
+                                "The name " + login.profile().name() + " belongs or belonged to another user");
                     }
                     return submitLogin(login);
                 });
@@ -258,6 +257,14 @@ public final class UserService {
     /** Works like {@link #logInExternal} for an existing user, which the caller must read before the token's cutoffs. */
     public CompletionStage<UserInfo> logInAgain(ExternalLogin login, UserInfo user) {
         return revocations.recordIfReducing(login, user).thenCompose(recorded -> logInExternal(login));
+    }
+
+    /** A removal reserves the name before it removes the user, so reading in the opposite order cannot miss both. */
+    private CompletionStage<Boolean> isNameTaken(ExternalLogin login) {
+        return find(login.profile().name())
+                .thenCompose(holder -> holder.isPresent()
+                        ? CompletableFuture.completedFuture(true)
+                        : revocations.isNameReserved(login));
     }
 
     private CompletionStage<UserInfo> submitLogin(ExternalLogin login) {
@@ -305,7 +312,8 @@ public final class UserService {
         Function<UserService, CompletionStage<Void>> step =
                 users -> users.revocations.record(id, kind).thenCompose(recorded -> users.store.submit(command));
         return find(id).thenCompose(user -> user.flatMap(UserInfo::origin)
-                .map(origin -> serialize(origin.provider(), origin.subject(), AccountLocks.Purpose.REVOCATION, step))
+                .map(origin ->
+                        withAccountLock(origin.provider(), origin.subject(), AccountLocks.Purpose.REVOCATION, step))
                 .orElseGet(() -> step.apply(this)));
     }
 

@@ -28,7 +28,11 @@ final class ExternalUsers {
      * and policies of these claims. Fails with DENIED if the user has no permissions.
      */
     CompletionStage<UserInfo> logIn(Providers.Verified token) {
-        return serialize(token, (people, existing) -> people.store(ClaimMapping.ofBrowserLogin(token), existing));
+        return find(token)
+                .thenCompose(known -> withLock(
+                        token,
+                        known,
+                        (people, existing) -> people.store(ClaimMapping.ofBrowserLogin(token), existing)));
     }
 
     /**
@@ -37,25 +41,36 @@ final class ExternalUsers {
      * omit the claim when a person has lost all groups.
      */
     CompletionStage<UserInfo> logInWithToken(Providers.Verified token) {
-        return serialize(token, (people, existing) -> people.storeToken(token, existing))
+        return findUnlessRemoved(token)
+                .thenCompose(known -> withLock(token, known, (people, existing) -> people.storeToken(token, existing)))
                 // The cutoffs are read again, because the sessions may have been ended during the login.
                 .thenCompose(user -> TokenAge.of(token, Optional.of(user), users)
                         .thenAccept(TokenAge::requireNotRevoked)
                         .thenApply(checked -> user));
     }
 
-    /** Reads the token's user and runs the login, in order with the other logins and the revocations of that person. */
-    private CompletionStage<UserInfo> serialize(
-            Providers.Verified token, BiFunction<ExternalUsers, Optional<UserInfo>, CompletionStage<UserInfo>> login) {
-        return find(token).thenCompose(known -> {
-            // Taking the lock writes to the Raft log, which strangers must not be able to do. Their login fails anyway.
-            if (known.isEmpty() && ClaimMapping.ofBrowserLogin(token).grantsNothing()) {
-                return login.apply(this, known);
-            }
-            return users.serializeLogin(token.provider().name(), token.claims().subject(), serialized -> {
-                ExternalUsers people = new ExternalUsers(serialized);
-                return people.find(token).thenCompose(existing -> login.apply(people, existing));
-            });
+    /** Rejects a removed person's earlier token before it can take the lock, which writes to the Raft log. */
+    private CompletionStage<Optional<UserInfo>> findUnlessRemoved(Providers.Verified token) {
+        return find(token)
+                .thenCompose(known -> known.isPresent()
+                        ? CompletableFuture.completedFuture(known)
+                        : TokenAge.of(token, known, users)
+                                .thenAccept(TokenAge::requireNotRevoked)
+                                .thenApply(checked -> known));
+    }
+
+    /** Runs the login in order with the other logins and the revocations of the person. Reads the user again for it. */
+    private CompletionStage<UserInfo> withLock(
+            Providers.Verified token,
+            Optional<UserInfo> known,
+            BiFunction<ExternalUsers, Optional<UserInfo>, CompletionStage<UserInfo>> login) {
+        // This login will fail. People without a user or mapped grants must not be able to write to the Raft log.
+        if (known.isEmpty() && ClaimMapping.ofBrowserLogin(token).grantsNothing()) {
+            return login.apply(this, known);
+        }
+        return users.withLoginLock(token.provider().name(), token.claims().subject(), locked -> {
+            ExternalUsers people = new ExternalUsers(locked);
+            return people.find(token).thenCompose(existing -> login.apply(people, existing));
         });
     }
 

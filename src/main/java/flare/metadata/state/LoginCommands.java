@@ -66,7 +66,7 @@ final class LoginCommands {
 
     Command.Done logIn(IdentityCommand.LogInExternal logIn) {
         ExternalLogin login = logIn.login();
-        // Such a login relies on an account lock, which revocations no longer take.
+        // A login without a source relies on an account lock, which revocations no longer take.
         ApplyContext.require(
                 login.source() != ExternalLogin.Source.UNKNOWN || !users.hasLevel(FeatureLevel.REVOCATIONS),
                 Fault.UNAVAILABLE,

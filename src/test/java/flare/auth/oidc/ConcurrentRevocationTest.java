@@ -17,6 +17,7 @@ import flare.metadata.Query;
 import flare.metadata.Session;
 import flare.metadata.codec.CommandSpecs;
 import flare.metadata.rows.Replica;
+import flare.model.CanonicalId;
 import flare.model.Fault;
 import flare.model.FlareException;
 import flare.model.user.Change;
@@ -28,13 +29,16 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.LongSupplier;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -60,6 +64,7 @@ class ConcurrentRevocationTest extends ProviderFixture {
 
     private static final Duration SHORT_TIMEOUT = Duration.ofMillis(200);
     private static final int MAX_WAITING_LOGINS = 256;
+    private static final int LOCKS = 64;
     private static final GroupName ADMINS = new GroupName("admins");
     private static final GroupName DEVS = new GroupName("devs");
     private static final ProviderGrants REMAINING = new ProviderGrants(Set.of(), Set.of(DEVS));
@@ -218,7 +223,89 @@ class ConcurrentRevocationTest extends ProviderFixture {
     }
 
     @Test
-    void aStrangerWithoutPermissionsWritesNothing() {
+    void loginsReportTheCauseWhileTheMetadataIsReadOnly() {
+        Metadata readOnly = new ForwardingMetadata(() -> metadata) {
+            @Override
+            public Optional<String> lostFiles() {
+                return Optional.of("The log was deleted");
+            }
+
+            @Override
+            public <R> CompletionStage<R> submit(Command<R> command, Duration limit) {
+                return CompletableFuture.failedFuture(new FlareException(Fault.UNAVAILABLE, "The log was deleted"));
+            }
+
+            @Override
+            public <R> CompletionStage<R> submitInSession(long id, Command<R> command, Duration limit) {
+                return submit(command, limit);
+            }
+        };
+        ExternalUsers people = new ExternalUsers(new UserService(readOnly, Duration.ofSeconds(5), clock));
+
+        for (int login = 0; login < 3; login++) {
+            assertFault(people.logInWithToken(newToken()), Fault.UNAVAILABLE, "The log was deleted");
+        }
+    }
+
+    @Test
+    void aFloodOfLoginsDoesNotExcludeAnotherPersonWithTheSameLock() {
+        assumeLocking();
+        String subject = IntStream.range(0, 1000)
+                .mapToObj(number -> "other-" + number)
+                .filter(other -> (("corp/" + other).hashCode() - "corp/subject-1".hashCode()) % LOCKS == 0)
+                .findFirst()
+                .orElseThrow();
+        Providers.Verified token = newToken();
+        startDelayedLogin(token);
+        List<CompletionStage<UserInfo>> logins = new ArrayList<>();
+        for (int login = 0; login < MAX_WAITING_LOGINS; login++) {
+            logins.add(new ExternalUsers(otherUsers).logInWithToken(token));
+        }
+
+        logins.add(new ExternalUsers(otherUsers).logInWithToken(newToken(Map.of("sub", subject, "groups", "dev"))));
+        loginCommit.complete(null);
+        assertThat(logins).allSatisfy(login -> assertThat(await(login).groups()).contains(DEVS));
+    }
+
+    @Test
+    void aRemovedPersonWithAnEarlierTokenDoesNotTakeTheLock() {
+        assumeLocking();
+        Providers.Verified token = newToken();
+        await(users.remove(user.id()));
+        long index = metadata.status().appliedIndex();
+
+        assertFails(new ExternalUsers(users).logInWithToken(token), DENIED, "was removed");
+        assertThat(metadata.status().appliedIndex()).isEqualTo(index);
+    }
+
+    @Test
+    void aFirstLoginDoesNotGetTheNameOfAUserWhoIsRemovedMeanwhile() {
+        String name = user.name().value().replace("@corp", "");
+        CompletionStage<UserInfo> login =
+                startDelayedLogin(newToken(Map.of("sub", "another", "preferred_username", name, "groups", "dev")));
+        await(users.remove(user.id()));
+        loginCommit.complete(null);
+
+        assertThat(await(login).name().value()).startsWith(name + "-");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void anEarlierTokenNeverRestoresWhatAnUndatedTokenRemoved(boolean reducesAgain) {
+        logIn(undatedTokenOfAnotherPerson(List.of("adm", "dev")));
+        Providers.Verified reducing = newToken(Map.of("sub", "another", "groups", "unmapped"));
+        Providers.Verified earlier = newToken(Map.of("sub", "another", "groups", List.of("adm", "dev")));
+        clock.move(Duration.ofSeconds(1));
+        CanonicalId id = logIn(undatedTokenOfAnotherPerson(List.of("dev"))).id();
+
+        for (Providers.Verified token : List.of(reducesAgain ? reducing : earlier, earlier)) {
+            await(new ExternalUsers(users).logInWithToken(token).handle((result, failure) -> true));
+        }
+        assertThat(await(users.find(id)).orElseThrow().groups()).doesNotContain(ADMINS);
+    }
+
+    @Test
+    void aPersonWithoutPermissionsWritesNothing() {
         long index = metadata.status().appliedIndex();
         Providers.Verified token = undatedTokenOfAnotherPerson(List.of("unmapped"));
 
