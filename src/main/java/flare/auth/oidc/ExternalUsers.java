@@ -208,6 +208,9 @@ final class ExternalUsers {
             return denied("Your user was removed, and the token's claim iat does not show a later time. Request a new"
                     + " token, or log in to the console");
         }
+        if (hasFault(failure, Fault.NO_SUCH_USER)) {
+            return denied("Your user was removed during the login");
+        }
         return hasFault(failure, Fault.ACCESS_DENIED) ? noPermissions(mapping) : failure;
     }
 

@@ -59,7 +59,7 @@ record TokenAge(long issuedMillis, boolean isEstimated, TokenCutoffs cutoffs) {
             throw new OidcException(
                     OidcException.Kind.DENIED,
                     "The token's claim iat does not show a time after " + Instant.ofEpochMilli(cutoffs.sessionMillis())
-                            + ", when the user's sessions were ended, the user was removed, or Flare was upgraded."
+                            + ", when the user's sessions were ended, the user was removed or created, or Flare was upgraded."
                             + (isEstimated
                                     ? " Request a new token in a day, or configure the provider to send iat"
                                     : " Request a new token"));

@@ -315,6 +315,20 @@ class ConcurrentRevocationTest extends ProviderFixture {
     }
 
     @Test
+    void aLoginWhoseUserIsRemovedAfterItsWriteIsDenied() {
+        finishUpgrade();
+        Metadata removing = new ForwardingMetadata(() -> metadata) {
+            @Override
+            public <R> CompletionStage<R> submit(Command<R> command, Duration limit) {
+                return super.submit(command, limit)
+                        .thenCompose(result -> users.remove(user.id()).thenApply(removed -> result));
+            }
+        };
+
+        assertFails(new ExternalUsers(service(removing)).logInWithToken(newToken()), DENIED, "was removed");
+    }
+
+    @Test
     void aLoginAfterTheUpgradeWritesOnce() {
         finishUpgrade();
         long index = metadata.status().appliedIndex();
