@@ -131,8 +131,7 @@ public final class RaftCheck implements Check {
                             + "address belongs to this machine and that no firewall blocks it");
         }
         if (!peer.isReachable()) {
-            // A leader needs some seconds to notice that it has lost its majority, without which no peer can be
-            // removed.
+            // Removing a peer needs a majority. The leader may already have lost it without noticing yet.
             String advice = restartAdvice(peer, automatic)
                     + (lacksMajority(peers) ? "" : ". " + removalAdvice(peer, automatic));
             return peer.voter()

@@ -23,19 +23,21 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Cluster-wide locks for the accounts at identity providers. Below {@link FeatureLevel#REVOCATIONS}, the state machine
- * applies every login, so the checks and the write of a login must not overlap another login or a revocation.
+ * applies a login without checking its token against later logins or revocations. The API node makes those checks, and
+ * holds the account's lock until the login is written.
  *
- * <p>Each session has a ticket for each lock, stored as the state of a worker that does not exist. Starting that worker
- * draws a number from the log, and pausing it returns the ticket. The lowest ticket of a live session holds the lock.
+ * <p>Each lock is a ticket lock. A session's ticket is stored in the row of a dummy worker, because older versions can
+ * apply the commands for workers. START assigns a ticket number that increases with the log position, and PAUSE releases
+ * the ticket. The live session with the lowest ticket number holds the lock.
  *
- * <p>No write of a holder takes effect after the lock has passed on: the holder writes only in the session of its ticket,
- * and returns the ticket only when the outcomes of all its writes are known.
+ * <p>A holder's writes cannot take effect after it has lost the lock. They are bound to the session of its ticket, and
+ * the holder releases the ticket only when the outcomes of all its writes are known.
  */
 final class AccountLocks {
 
     enum Purpose {
         LOGIN,
-        /** Goes to the front of this process's queue, even if it is full, so that a person cannot prevent a revocation by logging in. */
+        /** Has priority over waiting logins and ignores the queue limits, so that a flood of logins cannot starve it. */
         REVOCATION
     }
 
@@ -44,7 +46,7 @@ final class AccountLocks {
 
     private static final Logger LOG = LoggerFactory.getLogger(AccountLocks.class);
 
-    /** Accounts share locks, because the rows of workers cannot be deleted. All processes must use the same number. */
+    /** Accounts share locks, because the rows of workers cannot be deleted. All processes must agree on this count. */
     private static final int LOCKS = 64;
 
     private static final int MAX_WAITING_PER_ACCOUNT = 256;
@@ -74,7 +76,7 @@ final class AccountLocks {
             if (!hasTurn) {
                 throw createBusyError();
             }
-            // Read-only metadata would also reject the return of the ticket, which is not retried without a session.
+            // After a loss of files, all writes fail. NO_SESSION keeps the release from being retried forever.
             Ticket ticket = new Ticket(lock, store.metadata().lostFiles().isPresent() ? NO_SESSION : findSession());
             IdentityStore fenced = new IdentityStore(ticket, store.commitTimeout());
             return fenced.submit(new Command.ControlWorker(ticket.worker(), WorkerAction.START))
@@ -148,7 +150,10 @@ final class AccountLocks {
         });
     }
 
-    /** The reads need no common snapshot, because every ticket that is drawn from now on has a higher number. */
+    /**
+     * Returns a live session whose ticket is lower than {@code number}. The reads need not be atomic, because any ticket
+     * that is issued between them has a higher number.
+     */
     private CompletionStage<Optional<Query.SessionInfo>> findEarlierTicket(int lock, long number) {
         return store.read(new Query.ListSessions()).thenCompose(sessions -> {
             CompletionStage<Optional<Query.SessionInfo>> result = CompletableFuture.completedFuture(Optional.empty());
@@ -189,7 +194,7 @@ final class AccountLocks {
                 .shownToClients();
     }
 
-    /** One use of a lock. As a view of the metadata, it binds the holder's writes to the session and tracks them. */
+    /** One acquisition of a lock. Wraps the metadata to bind the holder's writes to its session and to track them. */
     private final class Ticket extends ForwardingMetadata {
 
         private final int lock;
@@ -216,7 +221,7 @@ final class AccountLocks {
             return outcome;
         }
 
-        /** Waits for the outcomes of all writes, because a write can commit after its caller's timeout. Never fails. */
+        /** Releases the lock after all writes have finished, because a write can commit after a timeout. Never fails. */
         CompletionStage<Void> release() {
             CompletableFuture<Void> submitted;
             synchronized (this) {
@@ -227,7 +232,7 @@ final class AccountLocks {
             return returned;
         }
 
-        /** Retries for as long as the session lasts, because the ticket blocks the other processes until then. */
+        /** Retries until the session ends, because an unreleased ticket blocks the other processes. */
         private void returnTicket(CompletableFuture<Void> returned) {
             var unused = submitInSession(session, new Command.ControlWorker(worker(), WorkerAction.PAUSE), NO_LIMIT)
                     .whenComplete((done, failure) -> {

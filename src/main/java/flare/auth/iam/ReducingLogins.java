@@ -22,7 +22,7 @@ record ReducingLogins(CursorStore cursors) {
     private static final String ISSUED_MILLIS = "issued-millis";
 
     /**
-     * Must complete before the login is submitted.
+     * Records the cutoff of a login that removes grants. Must complete before the login is submitted.
      *
      * @param issuedMillis the issue time of the login's token, or 0 to use {@code nowMillis} as the cutoff
      */
@@ -43,8 +43,10 @@ record ReducingLogins(CursorStore cursors) {
     }
 
     /**
-     * Returns the time up to which tokens must not add grants. Returns the previous cutoff if the recorded login has not been
-     * applied to {@code user}, because a retry of that login would otherwise remove a Deny without adding its replacement.
+     * Returns the cutoff: a token that was issued at or before this time must not add grants.
+     *
+     * <p>If the recorded login was never applied to {@code user}, the previous cutoff still applies. A retry of that login
+     * could otherwise remove a Deny without adding its replacement.
      */
     CompletionStage<Long> findCutoff(UserInfo user) {
         long issuedMillis = user.origin().map(ExternalIdentity::issuedMillis).orElse(0L);

@@ -220,7 +220,7 @@ public final class UserService {
         return withAccountLock(provider, subject, AccountLocks.Purpose.LOGIN, login);
     }
 
-    /** From feature level 12, no lock is needed, because the state machine repeats the checks. */
+    /** Holds the account's lock during the step, unless the feature level lets the state machine check logins itself. */
     private <T> CompletionStage<T> withAccountLock(
             String provider,
             String subject,
@@ -259,7 +259,10 @@ public final class UserService {
         return revocations.recordIfReducing(login, user).thenCompose(recorded -> logInExternal(login));
     }
 
-    /** A removal reserves the name before it removes the user, so reading in the opposite order cannot miss both. */
+    /**
+     * Returns true if a current or removed user has the name. Reads the user before the reservation, because a concurrent
+     * removal writes them in the opposite order.
+     */
     private CompletionStage<Boolean> isNameTaken(ExternalLogin login) {
         return find(login.profile().name())
                 .thenCompose(holder -> holder.isPresent()

@@ -59,7 +59,7 @@ final class ExternalUsers {
                                 .thenApply(checked -> known));
     }
 
-    /** Runs the login in order with the other logins and the revocations of the person. Reads the user again for it. */
+    /** Runs the login under the account's lock. Reads the user again, because it may have changed during the wait. */
     private CompletionStage<UserInfo> withLock(
             Providers.Verified token,
             Optional<UserInfo> known,

@@ -66,7 +66,8 @@ final class LoginCommands {
 
     Command.Done logIn(IdentityCommand.LogInExternal logIn) {
         ExternalLogin login = logIn.login();
-        // A login without a source relies on an account lock, which revocations no longer take.
+        // A login without a source was submitted before the feature level rose, and only its account lock protected it.
+        // Revocations do not take that lock at this level, so applying the login could undo one.
         ApplyContext.require(
                 login.source() != ExternalLogin.Source.UNKNOWN || !users.hasLevel(FeatureLevel.REVOCATIONS),
                 Fault.UNAVAILABLE,
