@@ -37,6 +37,8 @@ final class AccountLocks {
 
     enum Purpose {
         LOGIN,
+        /** Creates a user. All accounts use one lock for this, because they compete for user names. */
+        FIRST_LOGIN,
         /** Has priority over waiting logins and ignores the queue limits, so that a flood of logins cannot starve it. */
         REVOCATION
     }
@@ -49,6 +51,7 @@ final class AccountLocks {
     /** Accounts share locks, because the rows of workers cannot be deleted. All processes must agree on this count. */
     private static final int LOCKS = 64;
 
+    private static final int FIRST_LOGIN_LOCK = LOCKS;
     private static final int MAX_WAITING_PER_ACCOUNT = 256;
     private static final int MAX_WAITING_PER_LOCK = 1024;
     private static final long MIN_BACKOFF_MILLIS = 2;
@@ -70,14 +73,13 @@ final class AccountLocks {
      * @param step must write only through the store that it receives, and must not request another lock
      */
     <T> CompletionStage<T> run(String account, Purpose purpose, Function<IdentityStore, CompletionStage<T>> step) {
-        int lock = Math.floorMod(account.hashCode(), LOCKS);
+        int lock = purpose == Purpose.FIRST_LOGIN ? FIRST_LOGIN_LOCK : Math.floorMod(account.hashCode(), LOCKS);
         long deadlineNanos = System.nanoTime() + store.commitTimeout().toNanos();
         return awaitTurn(lock, account, purpose).thenCompose(hasTurn -> {
             if (!hasTurn) {
                 throw createBusyError();
             }
-            // After a loss of files, all writes fail. NO_SESSION keeps the release from being retried forever.
-            Ticket ticket = new Ticket(lock, store.metadata().lostFiles().isPresent() ? NO_SESSION : findSession());
+            Ticket ticket = new Ticket(lock, findWritableSession());
             IdentityStore fenced = new IdentityStore(ticket, store.commitTimeout());
             return fenced.submit(new Command.ControlWorker(ticket.worker(), WorkerAction.START))
                     .thenCompose(drawn -> store.read(new Query.GetWorker(ticket.worker())))
@@ -166,6 +168,16 @@ final class AccountLocks {
             }
             return result;
         });
+    }
+
+    /** Returns NO_SESSION after a loss of files, when all writes fail, so that the release is not retried forever. */
+    private long findWritableSession() {
+        try {
+            return store.metadata().lostFiles().isPresent() ? NO_SESSION : findSession();
+        } catch (FlareException stopped) {
+            LOG.debug("This process has no running peer for an account lock", stopped);
+            return NO_SESSION;
+        }
     }
 
     private long findSession() {

@@ -213,11 +213,13 @@ public final class UserService {
      * Runs the checks and writes of a login, so that no other login or revocation of the account invalidates the checks.
      * Fails with SLOW_DOWN if the login has to wait too long.
      *
+     * @param isFirst true if the account has no user. It selects the lock, so the login must confirm it before writing
      * @param login must use only the service that it receives, and must not revoke anything
      */
     public <T> CompletionStage<T> withLoginLock(
-            String provider, String subject, Function<UserService, CompletionStage<T>> login) {
-        return withAccountLock(provider, subject, AccountLocks.Purpose.LOGIN, login);
+            String provider, String subject, boolean isFirst, Function<UserService, CompletionStage<T>> login) {
+        AccountLocks.Purpose purpose = isFirst ? AccountLocks.Purpose.FIRST_LOGIN : AccountLocks.Purpose.LOGIN;
+        return withAccountLock(provider, subject, purpose, login);
     }
 
     /** Holds the account's lock during the step, unless the feature level lets the state machine check logins itself. */

@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /** Creates and updates the users of people from a provider. A user is found only by provider and subject. */
@@ -59,7 +60,10 @@ final class ExternalUsers {
                                 .thenApply(checked -> known));
     }
 
-    /** Runs the login under the account's lock. Reads the user again, because it may have changed during the wait. */
+    /**
+     * Runs the login under its lock. Reads the user again, because it may have changed during the wait. First logins have
+     * their own lock, so the login starts again if the user has been created or removed.
+     */
     private CompletionStage<UserInfo> withLock(
             Providers.Verified token,
             Optional<UserInfo> known,
@@ -68,10 +72,17 @@ final class ExternalUsers {
         if (known.isEmpty() && ClaimMapping.ofBrowserLogin(token).grantsNothing()) {
             return login.apply(this, known);
         }
-        return users.withLoginLock(token.provider().name(), token.claims().subject(), locked -> {
+        Function<UserService, CompletionStage<Optional<UserInfo>>> attempt = locked -> {
             ExternalUsers people = new ExternalUsers(locked);
-            return people.find(token).thenCompose(existing -> login.apply(people, existing));
-        });
+            return people.find(token)
+                    .thenCompose(existing -> existing.isEmpty() == known.isEmpty()
+                            ? login.apply(people, existing).thenApply(Optional::of)
+                            : CompletableFuture.completedFuture(Optional.empty()));
+        };
+        return users.withLoginLock(token.provider().name(), token.claims().subject(), known.isEmpty(), attempt)
+                .thenCompose(user -> user.isPresent()
+                        ? CompletableFuture.completedFuture(user.get())
+                        : find(token).thenCompose(changed -> withLock(token, changed, login)));
     }
 
     private CompletionStage<UserInfo> storeToken(Providers.Verified token, Optional<UserInfo> existing) {

@@ -37,6 +37,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -248,6 +250,25 @@ class ConcurrentRevocationTest extends ProviderFixture {
     }
 
     @Test
+    void aLoginWhileThePeerIsStoppedDoesNotBlockLaterLogins() {
+        AtomicBoolean isStopped = new AtomicBoolean(true);
+        Metadata restarting = new ForwardingMetadata(() -> metadata) {
+            @Override
+            public Optional<String> lostFiles() {
+                if (isStopped.get()) {
+                    throw new FlareException(Fault.UNAVAILABLE, "The peer is stopped");
+                }
+                return Optional.empty();
+            }
+        };
+        ExternalUsers people = new ExternalUsers(new UserService(restarting, Duration.ofSeconds(5), clock));
+        await(people.logInWithToken(newToken()).handle((result, failure) -> true));
+        isStopped.set(false);
+
+        assertThat(await(people.logInWithToken(newToken())).id()).isEqualTo(user.id());
+    }
+
+    @Test
     void aFloodOfLoginsDoesNotExcludeAnotherPersonWithTheSameLock() {
         assumeLocking();
         String subject = IntStream.range(0, 1000)
@@ -255,6 +276,7 @@ class ConcurrentRevocationTest extends ProviderFixture {
                 .filter(other -> (("corp/" + other).hashCode() - "corp/subject-1".hashCode()) % LOCKS == 0)
                 .findFirst()
                 .orElseThrow();
+        logIn(newToken(Map.of("sub", subject, "groups", "dev")));
         Providers.Verified token = newToken();
         startDelayedLogin(token);
         List<CompletionStage<UserInfo>> logins = new ArrayList<>();
@@ -287,6 +309,35 @@ class ConcurrentRevocationTest extends ProviderFixture {
         loginCommit.complete(null);
 
         assertThat(await(login).name().value()).startsWith(name + "-");
+    }
+
+    @Test
+    void aFirstLoginDoesNotGetTheNameOfAUserWhoIsCreatedAndRemovedMeanwhile() {
+        CompletionStage<UserInfo> delayed =
+                startDelayedLogin(newToken(Map.of("sub", "second", "preferred_username", "bob", "groups", "dev")));
+        CompletionStage<UserInfo> removed = new ExternalUsers(users)
+                .logInWithToken(newToken(Map.of("sub", "third", "preferred_username", "bob", "groups", "dev")))
+                .thenCompose(created -> users.remove(created.id()).thenApply(done -> created));
+        // Gives the second login time to finish first, unless it has to wait for the delayed one.
+        await(removed.toCompletableFuture()
+                .copy()
+                .completeOnTimeout(user, SHORT_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS));
+        loginCommit.complete(null);
+
+        assertThat(await(delayed).name()).isNotEqualTo(await(removed).name());
+    }
+
+    @Test
+    void parallelFirstLoginsOfOnePersonCreateOneUserWithTheNewerGroups() {
+        CompletionStage<UserInfo> older =
+                startDelayedLogin(newToken(Map.of("sub", "another", "groups", List.of("adm", "dev"))));
+        CompletionStage<UserInfo> newer =
+                new ExternalUsers(users).logInWithToken(newToken(Map.of("sub", "another", "groups", "dev")));
+        loginCommit.complete(null);
+
+        assertThat(await(older).id()).isEqualTo(await(newer).id());
+        assertThat(await(users.findByOrigin("corp", "another")).orElseThrow().groups())
+                .containsExactly(DEVS);
     }
 
     @ParameterizedTest
