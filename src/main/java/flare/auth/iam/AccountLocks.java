@@ -37,10 +37,20 @@ final class AccountLocks {
 
     enum Purpose {
         LOGIN,
-        /** Creates a user. All accounts use one lock for this, because they compete for user names. */
         FIRST_LOGIN,
-        /** Has priority over waiting logins and ignores the queue limits, so that a flood of logins cannot starve it. */
-        REVOCATION
+        REVOCATION,
+        /** The removal of a local user whose name a first login could claim. */
+        NAME_RESERVATION;
+
+        /** Requests that compete for user names share one lock, whatever their accounts are. */
+        boolean usesNameLock() {
+            return this == FIRST_LOGIN || this == NAME_RESERVATION;
+        }
+
+        /** These requests go first and ignore the queue limits, so that a flood of logins cannot starve them. */
+        boolean hasPriority() {
+            return this == REVOCATION || this == NAME_RESERVATION;
+        }
     }
 
     /** @param turn completes with true when the request may use the ticket, or with false after a timeout */
@@ -51,7 +61,7 @@ final class AccountLocks {
     /** Accounts share locks, because the rows of workers cannot be deleted. All processes must agree on this count. */
     private static final int LOCKS = 64;
 
-    private static final int FIRST_LOGIN_LOCK = LOCKS;
+    private static final int NAME_LOCK = LOCKS;
     private static final int MAX_WAITING_PER_ACCOUNT = 256;
     private static final int MAX_WAITING_PER_LOCK = 1024;
     private static final long MIN_BACKOFF_MILLIS = 2;
@@ -73,7 +83,7 @@ final class AccountLocks {
      * @param step must write only through the store that it receives, and must not request another lock
      */
     <T> CompletionStage<T> run(String account, Purpose purpose, Function<IdentityStore, CompletionStage<T>> step) {
-        int lock = purpose == Purpose.FIRST_LOGIN ? FIRST_LOGIN_LOCK : Math.floorMod(account.hashCode(), LOCKS);
+        int lock = purpose.usesNameLock() ? NAME_LOCK : Math.floorMod(account.hashCode(), LOCKS);
         long deadlineNanos = System.nanoTime() + store.commitTimeout().toNanos();
         return awaitTurn(lock, account, purpose).thenCompose(hasTurn -> {
             if (!hasTurn) {
@@ -99,7 +109,7 @@ final class AccountLocks {
         }
         queue.removeIf(waiter -> waiter.turn().isDone());
         CompletableFuture<Boolean> turn = new CompletableFuture<>();
-        if (purpose == Purpose.REVOCATION) {
+        if (purpose.hasPriority()) {
             queue.addFirst(new Waiter(account, turn));
         } else if (acceptsLogin(queue, account)) {
             queue.addLast(new Waiter(account, turn));

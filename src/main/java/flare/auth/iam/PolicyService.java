@@ -14,6 +14,8 @@ import flare.model.user.UserName;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -85,6 +87,23 @@ public final class PolicyService {
 
     public CompletionStage<Optional<GroupInfo>> findGroup(GroupName name) {
         return store.read(new Query.GetGroup(name));
+    }
+
+    /** Returns true if at least one of the policies or groups exists. Built-in policies always exist. */
+    public CompletionStage<Boolean> containsAny(Set<PolicyName> policies, Set<GroupName> groups) {
+        CompletionStage<Boolean> result =
+                CompletableFuture.completedFuture(policies.stream().anyMatch(PolicyName::isBuiltin));
+        for (PolicyName name : policies) {
+            result = result.thenCompose(found -> found
+                    ? CompletableFuture.completedFuture(true)
+                    : findPolicy(name).thenApply(Optional::isPresent));
+        }
+        for (GroupName name : groups) {
+            result = result.thenCompose(found -> found
+                    ? CompletableFuture.completedFuture(true)
+                    : findGroup(name).thenApply(Optional::isPresent));
+        }
+        return result;
     }
 
     public CompletionStage<List<GroupInfo>> listGroups() {

@@ -58,12 +58,19 @@ final class RevocationRecords {
     }
 
     private CompletionStage<Void> record(UserInfo user, Kind kind) {
-        if (user.origin().isEmpty() && kind != Kind.END_OF_SESSIONS) {
+        if (user.origin().isEmpty() && kind != Kind.END_OF_SESSIONS && !reservesLocalName(user, kind)) {
             return done();
         }
         // The cutoff must cover the last login's token, even if the provider's clock is ahead.
         return areNeeded()
                 .thenCompose(needed -> needed ? save(user, kind, Math.max(clock.millis(), issuedInRow(user))) : done());
+    }
+
+    /** Returns true for the removal of a local user whose name has the form of a name from a provider. */
+    static boolean reservesLocalName(UserInfo user, Kind kind) {
+        return kind == Kind.REMOVAL
+                && user.origin().isEmpty()
+                && user.name().value().contains("@");
     }
 
     private CompletionStage<Void> save(UserInfo user, Kind kind, long millis) {
@@ -159,7 +166,7 @@ final class RevocationRecords {
         return user.origin().map(ExternalIdentity::issuedMillis).orElse(0L);
     }
 
-    private static String account(UserInfo user) {
+    static String account(UserInfo user) {
         return user.origin()
                 .map(origin -> account(origin.provider(), origin.subject()))
                 .orElse(user.id().value());

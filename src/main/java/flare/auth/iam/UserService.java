@@ -219,16 +219,12 @@ public final class UserService {
     public <T> CompletionStage<T> withLoginLock(
             String provider, String subject, boolean isFirst, Function<UserService, CompletionStage<T>> login) {
         AccountLocks.Purpose purpose = isFirst ? AccountLocks.Purpose.FIRST_LOGIN : AccountLocks.Purpose.LOGIN;
-        return withAccountLock(provider, subject, purpose, login);
+        return withAccountLock(RevocationRecords.account(provider, subject), purpose, login);
     }
 
     /** Holds the account's lock during the step, unless the feature level lets the state machine check logins itself. */
     private <T> CompletionStage<T> withAccountLock(
-            String provider,
-            String subject,
-            AccountLocks.Purpose purpose,
-            Function<UserService, CompletionStage<T>> step) {
-        String account = RevocationRecords.account(provider, subject);
+            String account, AccountLocks.Purpose purpose, Function<UserService, CompletionStage<T>> step) {
         return revocations
                 .areNeeded()
                 .thenCompose(needed -> needed
@@ -316,10 +312,15 @@ public final class UserService {
     CompletionStage<Void> revoke(CanonicalId id, RevocationRecords.Kind kind, Command<Command.Done> command) {
         Function<UserService, CompletionStage<Void>> step =
                 users -> users.revocations.record(id, kind).thenCompose(recorded -> users.store.submit(command));
-        return find(id).thenCompose(user -> user.flatMap(UserInfo::origin)
-                .map(origin ->
-                        withAccountLock(origin.provider(), origin.subject(), AccountLocks.Purpose.REVOCATION, step))
-                .orElseGet(() -> step.apply(this)));
+        return find(id).thenCompose(found -> {
+            if (found.flatMap(UserInfo::origin).isPresent()) {
+                return withAccountLock(RevocationRecords.account(found.get()), AccountLocks.Purpose.REVOCATION, step);
+            }
+            return found.filter(user -> RevocationRecords.reservesLocalName(user, kind))
+                            .isPresent()
+                    ? withAccountLock(id.value(), AccountLocks.Purpose.NAME_RESERVATION, step)
+                    : step.apply(this);
+        });
     }
 
     /** Returns the cutoffs that result from the removal of the subject's user. They are 0 if it never had one. */

@@ -135,10 +135,6 @@ final class ClaimMapping {
         return hasUnknownOrder || !mayAddGrants;
     }
 
-    boolean grantsNothing() {
-        return groups().isEmpty() && policies().isEmpty();
-    }
-
     /** Returns the claimed groups and policies that the user lacks. */
     ProviderGrants unappliedGrants(UserInfo user) {
         Set<PolicyName> policies = new HashSet<>(policies());

@@ -68,10 +68,6 @@ final class ExternalUsers {
             Providers.Verified token,
             Optional<UserInfo> known,
             BiFunction<ExternalUsers, Optional<UserInfo>, CompletionStage<UserInfo>> login) {
-        // This login will fail. People without a user or mapped grants must not be able to write to the Raft log.
-        if (known.isEmpty() && ClaimMapping.ofBrowserLogin(token).grantsNothing()) {
-            return login.apply(this, known);
-        }
         Function<UserService, CompletionStage<Optional<UserInfo>>> attempt = locked -> {
             ExternalUsers people = new ExternalUsers(locked);
             return people.find(token)
@@ -79,10 +75,34 @@ final class ExternalUsers {
                             ? login.apply(people, existing).thenApply(Optional::of)
                             : CompletableFuture.completedFuture(Optional.empty()));
         };
-        return users.withLoginLock(token.provider().name(), token.claims().subject(), known.isEmpty(), attempt)
+        CompletionStage<Void> checked = known.isEmpty() ? checkFirstLogin(token) : CompletableFuture.allOf();
+        return checked.thenCompose(allowed -> users.withLoginLock(
+                        token.provider().name(), token.claims().subject(), known.isEmpty(), attempt))
                 .thenCompose(user -> user.isPresent()
                         ? CompletableFuture.completedFuture(user.get())
                         : find(token).thenCompose(changed -> withLock(token, changed, login)));
+    }
+
+    /**
+     * Rejects a person without access before the login takes a lock. Anyone may have an account at a public provider, and
+     * must not be able to write to the Raft log or to delay other first logins.
+     */
+    private CompletionStage<Void> checkFirstLogin(Providers.Verified token) {
+        ClaimMapping mapping = ClaimMapping.ofBrowserLogin(token);
+        ExternalLogin login = mapping.toLogin(newId(), false);
+        return users.policies().containsAny(login.policies(), login.groups()).thenCompose(hasGrants -> {
+            if (!hasGrants) {
+                throw noPermissions(mapping);
+            }
+            return rejectDisabledLocalUser(login);
+        });
+    }
+
+    /** Declaring a person as disabled before the first login creates a local user with that name. */
+    private CompletionStage<Void> rejectDisabledLocalUser(ExternalLogin login) {
+        return users.find(login.profile().name())
+                .thenAccept(holder ->
+                        holder.filter(user -> user.origin().isEmpty()).ifPresent(ExternalUsers::requireEnabled));
     }
 
     private CompletionStage<UserInfo> storeToken(Providers.Verified token, Optional<UserInfo> existing) {
@@ -159,20 +179,11 @@ final class ExternalUsers {
     private CompletionStage<UserInfo> create(ClaimMapping mapping) {
         CanonicalId id = newId();
         ExternalLogin login = mapping.toLogin(id, false);
-        // Anyone may have an account at a public provider, and must not be able to write to the Raft log.
-        if (mapping.grantsNothing()) {
-            throw noPermissions(mapping);
-        }
-        return users.logInExternal(login).exceptionallyCompose(failure -> {
-            if (!hasFault(failure, Fault.USER_ALREADY_EXISTS)) {
-                return CompletableFuture.failedFuture(failure);
-            }
-            return users.find(login.profile().name()).thenCompose(holder -> {
-                // Declaring a person as disabled before the first login creates a local user with that name.
-                holder.filter(user -> user.origin().isEmpty()).ifPresent(ExternalUsers::requireEnabled);
-                return users.logInExternal(mapping.toLogin(id, true));
-            });
-        });
+        return users.logInExternal(login)
+                .exceptionallyCompose(failure -> hasFault(failure, Fault.USER_ALREADY_EXISTS)
+                        ? rejectDisabledLocalUser(login)
+                                .thenCompose(checked -> users.logInExternal(mapping.toLogin(id, true)))
+                        : CompletableFuture.failedFuture(failure));
     }
 
     /** Skips the step for a token that is older than the last login. From feature level 12, the state machine also checks that. */

@@ -25,6 +25,8 @@ import flare.model.user.GroupName;
 import flare.model.user.PolicyName;
 import flare.model.user.ProviderGrants;
 import flare.model.user.UserInfo;
+import flare.model.user.UserName;
+import flare.model.user.UserProfile;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -71,7 +73,8 @@ class ConcurrentRevocationTest extends ProviderFixture {
     private static final GroupName DEVS = new GroupName("devs");
     private static final ProviderGrants REMAINING = new ProviderGrants(Set.of(), Set.of(DEVS));
 
-    private final Providers providers = providers("groups = [\"adm=admins\", \"dev=devs\"], policy-claim = policy");
+    private final Providers providers =
+            providers("groups = [\"adm=admins\", \"dev=devs\", \"unused=missing\"], policy-claim = policy");
     private final CompletableFuture<Void> loginCommit = new CompletableFuture<>();
     private final int initialLevel;
     private final Replica replica;
@@ -313,16 +316,11 @@ class ConcurrentRevocationTest extends ProviderFixture {
 
     @Test
     void aFirstLoginDoesNotGetTheNameOfAUserWhoIsCreatedAndRemovedMeanwhile() {
-        CompletionStage<UserInfo> delayed =
-                startDelayedLogin(newToken(Map.of("sub", "second", "preferred_username", "bob", "groups", "dev")));
+        CompletionStage<UserInfo> delayed = startDelayedLogin(tokenOfBob("second"));
         CompletionStage<UserInfo> removed = new ExternalUsers(users)
-                .logInWithToken(newToken(Map.of("sub", "third", "preferred_username", "bob", "groups", "dev")))
+                .logInWithToken(tokenOfBob("third"))
                 .thenCompose(created -> users.remove(created.id()).thenApply(done -> created));
-        // Gives the second login time to finish first, unless it has to wait for the delayed one.
-        await(removed.toCompletableFuture()
-                .copy()
-                .completeOnTimeout(user, SHORT_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS));
-        loginCommit.complete(null);
+        commitLoginAfter(removed);
 
         assertThat(await(delayed).name()).isNotEqualTo(await(removed).name());
     }
@@ -363,6 +361,47 @@ class ConcurrentRevocationTest extends ProviderFixture {
         assertFails(new ExternalUsers(users).logInWithToken(token), DENIED, "no permissions");
         assertFails(new ExternalUsers(users).logIn(token), DENIED, "no permissions");
         assertThat(metadata.status().appliedIndex()).isEqualTo(index);
+    }
+
+    @Test
+    void aPersonWhoseGroupsAndPoliciesDoNotExistWritesNothing() {
+        Providers.Verified token = await(
+                providers.verify(mock.token(Map.of("sub", "another", "groups", "unused", "policy", "offline_access"))));
+        long index = metadata.status().appliedIndex();
+
+        assertFails(new ExternalUsers(users).logInWithToken(token), DENIED, "no permissions");
+        assertFails(new ExternalUsers(users).logIn(token), DENIED, "no permissions");
+        assertThat(metadata.status().appliedIndex()).isEqualTo(index);
+    }
+
+    @Test
+    void aPersonWhoIsBlockedByADisabledLocalUserWritesNothing() {
+        await(users.enable(createLocalUser("bob@corp"), false));
+        long index = metadata.status().appliedIndex();
+
+        assertFails(new ExternalUsers(users).logInWithToken(tokenOfBob("another")), DENIED, "bob@corp is disabled");
+        assertThat(metadata.status().appliedIndex()).isEqualTo(index);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aFirstLoginDoesNotGetTheNameOfARemovedLocalUser(boolean upgrades) {
+        await(users.remove(createLocalUser("bob@corp")));
+        if (upgrades) {
+            finishUpgrade();
+        }
+
+        assertThat(logIn(tokenOfBob("another")).name().value()).startsWith("bob-");
+    }
+
+    @Test
+    void aFirstLoginDoesNotGetTheNameOfALocalUserWhoIsCreatedAndRemovedMeanwhile() {
+        CompletionStage<UserInfo> login = startDelayedLogin(tokenOfBob("another"));
+        CompletionStage<Void> removed = users.remove(createLocalUser("bob@corp"));
+        commitLoginAfter(removed);
+        await(removed);
+
+        assertThat(await(login).name().value()).startsWith("bob-");
     }
 
     @Test
@@ -579,6 +618,26 @@ class ConcurrentRevocationTest extends ProviderFixture {
         CompletionStage<UserInfo> login = new ExternalUsers(otherUsers).logInWithToken(token);
         assertThat(other.loginSubmitted).succeedsWithin(Duration.ofSeconds(30));
         return login;
+    }
+
+    /** Commits the delayed login when the competing request has finished, or after a short wait if it is blocked. */
+    private void commitLoginAfter(CompletionStage<?> competing) {
+        await(competing
+                .thenApply(finished -> true)
+                .toCompletableFuture()
+                .completeOnTimeout(false, SHORT_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS));
+        loginCommit.complete(null);
+    }
+
+    private CanonicalId createLocalUser(String name) {
+        CanonicalId id = new CanonicalId("a".repeat(CanonicalId.LENGTH));
+        await(users.create(
+                new UserProfile(id, new UserName(name), Optional.empty(), Optional.empty()), Optional.empty()));
+        return id;
+    }
+
+    private Providers.Verified tokenOfBob(String subject) {
+        return newToken(Map.of("sub", subject, "preferred_username", "bob", "groups", "dev"));
     }
 
     private void assumeLocking() {
