@@ -30,6 +30,7 @@ import flare.model.user.GroupName;
 import flare.model.user.NamedPolicy;
 import flare.model.user.PolicyHolders;
 import flare.model.user.PolicyName;
+import flare.model.user.ProviderGrants;
 import flare.model.user.SharedPolicy;
 import flare.model.user.UserInfo;
 import flare.model.user.UserName;
@@ -259,6 +260,9 @@ public sealed interface Query<R> {
     record ListGroups() implements Query<List<GroupInfo>> {}
 
     record ListMembers(GroupName name) implements Query<List<UserName>> {}
+
+    /** Returns true if at least one of the policies or groups exists. Built-in policies always exist. */
+    record ContainsAnyGrant(ProviderGrants grants) implements Query<Boolean> {}
 
     // ---- copies -----------------------------------------------------------------------------------------------------
 

@@ -10,12 +10,11 @@ import flare.model.user.GroupName;
 import flare.model.user.NamedPolicy;
 import flare.model.user.PolicyHolders;
 import flare.model.user.PolicyName;
+import flare.model.user.ProviderGrants;
 import flare.model.user.UserName;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -90,20 +89,8 @@ public final class PolicyService {
     }
 
     /** Returns true if at least one of the policies or groups exists. Built-in policies always exist. */
-    public CompletionStage<Boolean> containsAny(Set<PolicyName> policies, Set<GroupName> groups) {
-        CompletionStage<Boolean> result =
-                CompletableFuture.completedFuture(policies.stream().anyMatch(PolicyName::isBuiltin));
-        for (PolicyName name : policies) {
-            result = result.thenCompose(found -> found
-                    ? CompletableFuture.completedFuture(true)
-                    : findPolicy(name).thenApply(Optional::isPresent));
-        }
-        for (GroupName name : groups) {
-            result = result.thenCompose(found -> found
-                    ? CompletableFuture.completedFuture(true)
-                    : findGroup(name).thenApply(Optional::isPresent));
-        }
-        return result;
+    public CompletionStage<Boolean> containsAny(ProviderGrants grants) {
+        return store.read(new Query.ContainsAnyGrant(grants));
     }
 
     public CompletionStage<List<GroupInfo>> listGroups() {

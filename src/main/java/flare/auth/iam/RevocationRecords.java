@@ -82,8 +82,9 @@ final class RevocationRecords {
                 cursors.save(
                         endedKey(account),
                         new WorkerCursor("", Map.of(MILLIS, millis, GENERATION, user.sessionGeneration() + 1)));
+            // A local user may be created again with the same id, and must not inherit a cutoff.
             case REMOVAL ->
-                cursors.save(endedKey(account), time)
+                (user.origin().isPresent() ? cursors.save(endedKey(account), time) : done())
                         .thenCompose(saved -> cursors.save(nameKey(user.name()), new WorkerCursor(account, Map.of())));
         };
     }

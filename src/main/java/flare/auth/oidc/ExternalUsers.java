@@ -50,12 +50,14 @@ final class ExternalUsers {
                         .thenApply(checked -> user));
     }
 
-    /** Rejects a removed person's earlier token before it can take the lock, which writes to the Raft log. */
+    /** Rejects a removed person's earlier token before the login writes to the Raft log. */
     private CompletionStage<Optional<UserInfo>> findUnlessRemoved(Providers.Verified token) {
         return find(token)
                 .thenCompose(known -> known.isPresent()
                         ? CompletableFuture.completedFuture(known)
                         : TokenAge.of(token, known, users)
+                                .thenAccept(TokenAge::requireNotRevoked)
+                                .thenCompose(checked -> TokenAge.sinceRemoval(token, users))
                                 .thenAccept(TokenAge::requireNotRevoked)
                                 .thenApply(checked -> known));
     }
@@ -90,12 +92,15 @@ final class ExternalUsers {
     private CompletionStage<Void> checkFirstLogin(Providers.Verified token) {
         ClaimMapping mapping = ClaimMapping.ofBrowserLogin(token);
         ExternalLogin login = mapping.toLogin(newId(), false);
-        return users.policies().containsAny(login.policies(), login.groups()).thenCompose(hasGrants -> {
-            if (!hasGrants) {
-                throw noPermissions(mapping);
-            }
-            return rejectDisabledLocalUser(login);
-        });
+        return users.policies()
+                .containsAny(new ProviderGrants(login.policies(), login.groups()))
+                .thenCompose(hasGrants -> {
+                    if (!hasGrants) {
+                        throw noPermissions(mapping);
+                    }
+                    return rejectUnconfirmedDenies(mapping, Optional.empty());
+                })
+                .thenCompose(checked -> rejectDisabledLocalUser(login));
     }
 
     /** Declaring a person as disabled before the first login creates a local user with that name. */

@@ -58,6 +58,7 @@ final class UserQueries {
             .onQuery(Query.ListPolicies.class, UserQueries::policies)
             .onQuery(Query.GetPolicyHolders.class, (queries, query) -> queries.holders(query.name()))
             .onQuery(Query.GetGroup.class, (queries, query) -> queries.group(query.name()))
+            .onQuery(Query.ContainsAnyGrant.class, (queries, query) -> queries.containsAny(query.grants()))
             .onQuery(Query.ListGroups.class, (queries, query) -> queries.groups())
             .onQuery(
                     Query.ListMembers.class,
@@ -305,5 +306,10 @@ final class UserQueries {
         return new ProviderGrants(
                 IdentityCodec.decodeAll(origin.getPoliciesList(), PolicyName::new),
                 IdentityCodec.decodeAll(origin.getGroupsList(), GroupName::new));
+    }
+
+    private boolean containsAny(ProviderGrants grants) {
+        return grants.groups().stream().anyMatch(name -> IdentityRows.hasGroup(rows, name))
+                || grants.policies().stream().anyMatch(name -> IdentityRows.hasPolicy(rows, name));
     }
 }

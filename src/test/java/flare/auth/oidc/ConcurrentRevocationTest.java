@@ -293,8 +293,7 @@ class ConcurrentRevocationTest extends ProviderFixture {
     }
 
     @Test
-    void aRemovedPersonWithAnEarlierTokenDoesNotTakeTheLock() {
-        assumeLocking();
+    void aRemovedPersonWithAnEarlierTokenWritesNothing() {
         Providers.Verified token = newToken();
         await(users.remove(user.id()));
         long index = metadata.status().appliedIndex();
@@ -372,6 +371,25 @@ class ConcurrentRevocationTest extends ProviderFixture {
         assertFails(new ExternalUsers(users).logInWithToken(token), DENIED, "no permissions");
         assertFails(new ExternalUsers(users).logIn(token), DENIED, "no permissions");
         assertThat(metadata.status().appliedIndex()).isEqualTo(index);
+    }
+
+    @Test
+    void aPersonWhoMayHaveAnUnconfirmedDenyWritesNothing() {
+        addDenyToAdmins();
+        Providers.Verified token = newToken(Map.of("sub", "another", "_claim_names", Map.of("groups", "src1")));
+        long index = metadata.status().appliedIndex();
+
+        assertFails(new ExternalUsers(users).logInWithToken(token), DENIED, "whether a Deny applies");
+        assertThat(metadata.status().appliedIndex()).isEqualTo(index);
+    }
+
+    @Test
+    void aLocalUserThatIsCreatedAgainWithItsIdAcceptsEarlierTokens() {
+        await(users.remove(createLocalUser("job@acme")));
+        Optional<UserInfo> again = await(users.find(createLocalUser("job@acme")));
+
+        assertThat(await(users.findTokenCutoffs("corp", "workload", again)))
+                .isEqualTo(new UserService.TokenCutoffs(0, 0, false));
     }
 
     @Test
