@@ -137,8 +137,9 @@ final class RevocationRecords {
     /** Older versions only counted the ends of sessions, and kept no trace of a removed user. */
     private static long unrecordedCutoff(UserInfo user, WorkerCursor ended, UpgradeTime.Span upgrade) {
         long createdMillis = user.origin().isPresent() ? user.created().toEpochMilli() : 0;
-        boolean hasUnrecordedEnd =
-                user.sessionsEndedMillis() == 0 && user.sessionGeneration() > ended.number(GENERATION);
+        // An earlier record belongs to a removed user of the same account, whose generations were counted separately.
+        long recordedGeneration = ended.number(MILLIS) >= user.created().toEpochMilli() ? ended.number(GENERATION) : 0;
+        boolean hasUnrecordedEnd = user.sessionsEndedMillis() == 0 && user.sessionGeneration() > recordedGeneration;
         if (hasUnrecordedEnd || createdMillis > upgrade.lastMillis()) {
             return upgrade.lastMillis();
         }

@@ -301,6 +301,29 @@ class ExternalUsersTest extends ProviderFixture {
     }
 
     @Test
+    void revocationByAnOlderVersionAppliesToAUserThatReusesAnId() {
+        UserProfile job = new UserProfile(
+                new CanonicalId("a".repeat(CanonicalId.LENGTH)),
+                new UserName("job"),
+                Optional.empty(),
+                Optional.empty());
+        await(users.create(job, Optional.empty()));
+        await(users.endSessions(job.id()));
+        await(users.remove(job.id()));
+        clock.move(Duration.ofSeconds(1));
+        await(users.create(job, Optional.empty()));
+        await(users.changeTrustRules(
+                job.id(), Change.adding(List.of(new TrustRule("corp", Map.of("sub", "subject-1"))))));
+        String token = mock.token(Map.of("iat", clock.instant().getEpochSecond()));
+        endSessionsAndUpgrade(job.id());
+
+        assertFails(
+                new WebIdentities(providers, users).resolve(token, Optional.of(job.name()), AuditEntry.NONE),
+                DENIED,
+                "were ended");
+    }
+
+    @Test
     void revocationByAnOlderVersionRejectsALongLivedTokenWithoutAnIssueTime() {
         Providers.Verified older = undatedToken(Duration.ofDays(30));
         endSessionsAndUpgrade(await(people.logInWithToken(older)).id());
