@@ -2,18 +2,22 @@ package flare.auth.iam;
 
 import flare.auth.iam.UserService.TokenCutoffs;
 import flare.metadata.ClusterState;
+import flare.metadata.Command;
 import flare.metadata.FeatureLevel;
+import flare.metadata.IdentityCommand;
 import flare.metadata.Query;
 import flare.metadata.WorkerCursor;
 import flare.model.CanonicalId;
 import flare.model.user.ExternalIdentity;
 import flare.model.user.ExternalLogin;
+import flare.model.user.SessionSecret;
 import flare.model.user.UserInfo;
 import flare.model.user.UserName;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Map;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
@@ -52,18 +56,17 @@ final class RevocationRecords {
     }
 
     /** Must complete before the revocation is submitted, so that no token is accepted between the two. */
-    CompletionStage<Void> record(CanonicalId id, Kind kind) {
+    CompletionStage<Void> record(CanonicalId id, Kind kind, Command<?> revocation) {
         return store.read(new Query.GetUser(id))
-                .thenCompose(found -> found.map(user -> record(user, kind)).orElseGet(RevocationRecords::done));
+                .thenCompose(found ->
+                        found.map(user -> record(user, kind, revocation)).orElseGet(RevocationRecords::done));
     }
 
-    private CompletionStage<Void> record(UserInfo user, Kind kind) {
+    private CompletionStage<Void> record(UserInfo user, Kind kind, Command<?> revocation) {
         if (user.origin().isEmpty() && kind != Kind.END_OF_SESSIONS && !reservesLocalName(user, kind)) {
             return done();
         }
-        // The cutoff must cover the last login's token, even if the provider's clock is ahead.
-        return areNeeded()
-                .thenCompose(needed -> needed ? save(user, kind, Math.max(clock.millis(), issuedInRow(user))) : done());
+        return areNeeded().thenCompose(needed -> needed ? save(user, kind, revocation) : done());
     }
 
     /** Returns true for the removal of a local user whose name has the form of a name from a provider. */
@@ -73,20 +76,33 @@ final class RevocationRecords {
                 && user.name().value().contains("@");
     }
 
-    private CompletionStage<Void> save(UserInfo user, Kind kind, long millis) {
-        WorkerCursor time = new WorkerCursor("", Map.of(MILLIS, millis));
+    private CompletionStage<Void> save(UserInfo user, Kind kind, Command<?> revocation) {
+        // The cutoff must cover the last login's token, even if the provider's clock is ahead.
+        long millis = Math.max(clock.millis(), issuedInRow(user));
         String account = account(user);
-        return switch (kind) {
-            case WITHDRAWAL -> cursors.save(withdrawnKey(account), time);
-            case END_OF_SESSIONS ->
-                cursors.save(
-                        endedKey(account),
-                        new WorkerCursor("", Map.of(MILLIS, millis, GENERATION, user.sessionGeneration() + 1)));
-            // A local user may be created again with the same id, and must not inherit a cutoff.
-            case REMOVAL ->
-                (user.origin().isPresent() ? cursors.save(endedKey(account), time) : done())
-                        .thenCompose(saved -> cursors.save(nameKey(user.name()), new WorkerCursor(account, Map.of())));
-        };
+        if (revocation instanceof IdentityCommand.SetSessionSecret set) {
+            return raiseCutoff(endedKey(account), millis, fingerprint(set.secret()), user.sessionGeneration() + 1);
+        }
+        if (kind == Kind.WITHDRAWAL) {
+            return raiseCutoff(withdrawnKey(account), millis, "", 0);
+        }
+        // A local user may be created again with the same id, so its removal sets no cutoff.
+        return (user.origin().isPresent() ? raiseCutoff(endedKey(account), millis, "", 0) : done())
+                .thenCompose(saved -> cursors.save(nameKey(user.name()), new WorkerCursor(account, Map.of())));
+    }
+
+    /** Keeps a later cutoff, which a node with a faster clock may have stored. */
+    private CompletionStage<Void> raiseCutoff(String key, long millis, String secretFingerprint, long generation) {
+        return cursors.read(key)
+                .thenCompose(stored -> cursors.save(
+                        key,
+                        new WorkerCursor(
+                                secretFingerprint,
+                                Map.of(MILLIS, Math.max(millis, stored.number(MILLIS)), GENERATION, generation))));
+    }
+
+    private static String fingerprint(SessionSecret secret) {
+        return UUID.nameUUIDFromBytes(secret.bytes()).toString();
     }
 
     /** Records a cutoff if the login removes a group or policy. Must complete before the login is submitted. */
@@ -137,8 +153,10 @@ final class RevocationRecords {
     /** Older versions only counted the ends of sessions, and kept no trace of a removed user. */
     private static long unrecordedCutoff(UserInfo user, WorkerCursor ended, UpgradeTime.Span upgrade) {
         long createdMillis = user.origin().isPresent() ? user.created().toEpochMilli() : 0;
-        // An earlier record belongs to a removed user of the same account, whose generations were counted separately.
-        long recordedGeneration = ended.number(MILLIS) >= user.created().toEpochMilli() ? ended.number(GENERATION) : 0;
+        // The record may belong to a request that failed, or to a removed user of the same account.
+        boolean isApplied =
+                user.sessionSecret().map(RevocationRecords::fingerprint).equals(Optional.of(ended.position()));
+        long recordedGeneration = isApplied ? ended.number(GENERATION) : 0;
         boolean hasUnrecordedEnd = user.sessionsEndedMillis() == 0 && user.sessionGeneration() > recordedGeneration;
         if (hasUnrecordedEnd || createdMillis > upgrade.lastMillis()) {
             return upgrade.lastMillis();

@@ -310,8 +310,8 @@ public final class UserService {
 
     /** Records and submits a revocation, so that no login with an earlier token can undo it. */
     CompletionStage<Void> revoke(CanonicalId id, RevocationRecords.Kind kind, Command<Command.Done> command) {
-        Function<UserService, CompletionStage<Void>> step =
-                users -> users.revocations.record(id, kind).thenCompose(recorded -> users.store.submit(command));
+        Function<UserService, CompletionStage<Void>> step = users ->
+                users.revocations.record(id, kind, command).thenCompose(recorded -> users.store.submit(command));
         return find(id).thenCompose(found -> {
             if (found.flatMap(UserInfo::origin).isPresent()) {
                 return withAccountLock(RevocationRecords.account(found.get()), AccountLocks.Purpose.REVOCATION, step);

@@ -8,12 +8,16 @@ import flare.auth.iam.UserService;
 import flare.metadata.ClusterSettings;
 import flare.metadata.Command;
 import flare.metadata.FeatureLevel;
+import flare.metadata.ForwardingMetadata;
 import flare.metadata.IdentityCommand;
 import flare.metadata.InMemoryMetadata;
+import flare.metadata.Metadata;
 import flare.metadata.StartupWrites;
 import flare.metadata.UnwritableMetadata;
 import flare.metadata.rows.Replica;
 import flare.model.CanonicalId;
+import flare.model.Fault;
+import flare.model.FlareException;
 import flare.model.user.Change;
 import flare.model.user.ExternalLogin;
 import flare.model.user.GroupName;
@@ -29,12 +33,14 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.time.Clock;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.stream.IntStream;
@@ -52,6 +58,8 @@ class ExternalUsersTest extends ProviderFixture {
 
     private static final GroupName ADMINS = new GroupName("admins");
     private static final GroupName DEVS = new GroupName("devs");
+    private static final UserProfile JOB = new UserProfile(
+            new CanonicalId("a".repeat(CanonicalId.LENGTH)), new UserName("job"), Optional.empty(), Optional.empty());
 
     private static final String MAPPING =
             "groups = [\"adm=admins\", \"dev=devs\", \"cn=a,dc=corp=devs\"], policy-claim = policy";
@@ -168,27 +176,21 @@ class ExternalUsersTest extends ProviderFixture {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void endOfSessionsRejectsEarlierTokensOfAWorkload(boolean isFinalized) {
-        UserProfile job = new UserProfile(
-                new CanonicalId("a".repeat(CanonicalId.LENGTH)),
-                new UserName("job"),
-                Optional.empty(),
-                Optional.empty());
-        await(users.create(job, Optional.empty()));
-        await(users.endSessions(job.id()));
+        await(users.create(JOB, Optional.empty()));
+        await(users.endSessions(JOB.id()));
         await(users.changeTrustRules(
-                job.id(), Change.adding(List.of(new TrustRule("corp", Map.of("sub", "subject-1"))))));
+                JOB.id(), Change.adding(List.of(new TrustRule("corp", Map.of("sub", "subject-1"))))));
         if (isFinalized) {
             finishUpgrade();
         }
-        await(users.endSessions(job.id()));
+        await(users.endSessions(JOB.id()));
         long now = clock.instant().getEpochSecond();
         Function<Map<String, ?>, CompletionStage<WebIdentities.Identity>> assume =
-                claims -> new WebIdentities(providers, users)
-                        .resolve(mock.token(claims), Optional.of(job.name()), AuditEntry.NONE);
+                claims -> assumeJob(mock.token(claims));
 
         assertFails(assume.apply(Map.of("iat", now)), DENIED, "were ended");
         assertFails(assume.apply(Map.of()), DENIED, "were ended");
-        assertThat(await(assume.apply(Map.of("iat", now + 1))).user().id()).isEqualTo(job.id());
+        assertThat(await(assume.apply(Map.of("iat", now + 1))).user().id()).isEqualTo(JOB.id());
         clock.move(Duration.ofDays(1));
         assertFails(assume.apply(Map.of()), DENIED, "Configure the provider to send iat");
     }
@@ -300,27 +302,57 @@ class ExternalUsersTest extends ProviderFixture {
         assertThat(groupsAfter(later)).containsExactly(DEVS);
     }
 
-    @Test
-    void revocationByAnOlderVersionAppliesToAUserThatReusesAnId() {
-        UserProfile job = new UserProfile(
-                new CanonicalId("a".repeat(CanonicalId.LENGTH)),
-                new UserName("job"),
-                Optional.empty(),
-                Optional.empty());
-        await(users.create(job, Optional.empty()));
-        await(users.endSessions(job.id()));
-        await(users.remove(job.id()));
-        clock.move(Duration.ofSeconds(1));
-        await(users.create(job, Optional.empty()));
-        await(users.changeTrustRules(
-                job.id(), Change.adding(List.of(new TrustRule("corp", Map.of("sub", "subject-1"))))));
-        String token = mock.token(Map.of("iat", clock.instant().getEpochSecond()));
-        endSessionsAndUpgrade(job.id());
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1})
+    void revocationByAnOlderVersionAppliesToAUserThatReusesAnId(int secondsUntilReuse) {
+        createJob();
+        await(users.endSessions(JOB.id()));
+        await(users.remove(JOB.id()));
+        clock.move(Duration.ofSeconds(secondsUntilReuse));
+        createJob();
+        String token = newJobToken();
+        endSessionsAndUpgrade(JOB.id());
 
-        assertFails(
-                new WebIdentities(providers, users).resolve(token, Optional.of(job.name()), AuditEntry.NONE),
-                DENIED,
-                "were ended");
+        assertFails(assumeJob(token), DENIED, "were ended");
+    }
+
+    @Test
+    void revocationByAnOlderVersionAppliesAfterAFailedEndOfSessions() {
+        createJob();
+        Metadata failing = new ForwardingMetadata(() -> metadata) {
+            @Override
+            public <R> CompletionStage<R> submit(Command<R> command, Duration limit) {
+                return command instanceof IdentityCommand.SetSessionSecret
+                        ? CompletableFuture.failedFuture(new FlareException(Fault.UNAVAILABLE, "No leader"))
+                        : super.submit(command, limit);
+            }
+        };
+        assertThatThrownBy(() -> await(new UserService(failing, Duration.ofSeconds(5), clock).endSessions(JOB.id())))
+                .hasMessageContaining("No leader");
+        String token = newJobToken();
+        endSessionsAndUpgrade(JOB.id());
+
+        assertFails(assumeJob(token), DENIED, "were ended");
+    }
+
+    @Test
+    void endOfSessionsOnANodeWithASlowClockRevivesNoToken() {
+        createJob();
+        String token = newJobToken();
+        await(users.endSessions(JOB.id()));
+        await(serviceWithASlowClock().endSessions(JOB.id()));
+
+        assertFails(assumeJob(token), DENIED, "were ended");
+    }
+
+    @Test
+    void withdrawalOnANodeWithASlowClockRevivesNoToken() {
+        CanonicalId id = await(people.logIn(withGroups("adm", "dev"))).id();
+        Providers.Verified unused = withGroups("adm", "dev");
+        await(users.policies().changeUser(id, Change.none(), Change.removing(List.of(ADMINS))));
+        await(serviceWithASlowClock().policies().changeUser(id, Change.none(), Change.removing(List.of(DEVS))));
+
+        assertFails(people.logInWithToken(unused), DENIED, "has no permissions");
     }
 
     @Test
@@ -498,6 +530,25 @@ class ExternalUsersTest extends ProviderFixture {
     }
 
     /** Ends the sessions as an older version did, without recording the time. */
+    private void createJob() {
+        await(users.create(JOB, Optional.empty()));
+        await(users.changeTrustRules(
+                JOB.id(), Change.adding(List.of(new TrustRule("corp", Map.of("sub", "subject-1"))))));
+    }
+
+    private String newJobToken() {
+        clock.move(Duration.ofSeconds(1));
+        return mock.token(Map.of("iat", clock.instant().getEpochSecond()));
+    }
+
+    private CompletionStage<WebIdentities.Identity> assumeJob(String token) {
+        return new WebIdentities(providers, users).resolve(token, Optional.of(JOB.name()), AuditEntry.NONE);
+    }
+
+    private UserService serviceWithASlowClock() {
+        return new UserService(metadata, Duration.ofSeconds(5), Clock.offset(clock, Duration.ofSeconds(-30)));
+    }
+
     private void endSessionsAndUpgrade(CanonicalId id) {
         await(metadata.submit(
                 new IdentityCommand.SetSessionSecret(id, SessionSecret.random(new SecureRandom()), true)));
