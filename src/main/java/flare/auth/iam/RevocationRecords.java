@@ -35,6 +35,7 @@ final class RevocationRecords {
 
     private static final String MILLIS = "millis";
     private static final String GENERATION = "generation";
+    private static final Duration MAX_CLOCK_SKEW = Duration.ofMinutes(15);
 
     private final IdentityStore store;
     private final CursorStore cursors;
@@ -91,14 +92,16 @@ final class RevocationRecords {
                 .thenCompose(saved -> cursors.save(nameKey(user.name()), new WorkerCursor(account, Map.of())));
     }
 
-    /** Keeps a later cutoff, which a node with a faster clock may have stored. */
+    /**
+     * Keeps a later cutoff, which a node with a faster clock may have stored. It is limited to {@link #MAX_CLOCK_SKEW}
+     * ahead, so that repeating the revocation corrects a cutoff from a wrong clock.
+     */
     private CompletionStage<Void> raiseCutoff(String key, long millis, String secretFingerprint, long generation) {
-        return cursors.read(key)
-                .thenCompose(stored -> cursors.save(
-                        key,
-                        new WorkerCursor(
-                                secretFingerprint,
-                                Map.of(MILLIS, Math.max(millis, stored.number(MILLIS)), GENERATION, generation))));
+        return cursors.read(key).thenCompose(stored -> {
+            long cutoff = Math.max(millis, Math.min(stored.number(MILLIS), millis + MAX_CLOCK_SKEW.toMillis()));
+            return cursors.save(
+                    key, new WorkerCursor(secretFingerprint, Map.of(MILLIS, cutoff, GENERATION, generation)));
+        });
     }
 
     private static String fingerprint(SessionSecret secret) {
@@ -154,8 +157,8 @@ final class RevocationRecords {
     private static long unrecordedCutoff(UserInfo user, WorkerCursor ended, UpgradeTime.Span upgrade) {
         long createdMillis = user.origin().isPresent() ? user.created().toEpochMilli() : 0;
         // The record may belong to a request that failed, or to a removed user of the same account.
-        boolean isApplied =
-                user.sessionSecret().map(RevocationRecords::fingerprint).equals(Optional.of(ended.position()));
+        boolean isApplied = ended.number(MILLIS) >= user.created().toEpochMilli()
+                && user.sessionSecret().map(RevocationRecords::fingerprint).equals(Optional.of(ended.position()));
         long recordedGeneration = isApplied ? ended.number(GENERATION) : 0;
         boolean hasUnrecordedEnd = user.sessionsEndedMillis() == 0 && user.sessionGeneration() > recordedGeneration;
         if (hasUnrecordedEnd || createdMillis > upgrade.lastMillis()) {

@@ -313,7 +313,8 @@ public final class UserService {
         Function<UserService, CompletionStage<Void>> step = users ->
                 users.revocations.record(id, kind, command).thenCompose(recorded -> users.store.submit(command));
         return find(id).thenCompose(found -> {
-            if (found.flatMap(UserInfo::origin).isPresent()) {
+            if (found.filter(user -> user.origin().isPresent() || kind == RevocationRecords.Kind.END_OF_SESSIONS)
+                    .isPresent()) {
                 return withAccountLock(RevocationRecords.account(found.get()), AccountLocks.Purpose.REVOCATION, step);
             }
             return found.filter(user -> RevocationRecords.reservesLocalName(user, kind))

@@ -42,8 +42,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.stream.IntStream;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -319,16 +321,10 @@ class ExternalUsersTest extends ProviderFixture {
     @Test
     void revocationByAnOlderVersionAppliesAfterAFailedEndOfSessions() {
         createJob();
-        Metadata failing = new ForwardingMetadata(() -> metadata) {
-            @Override
-            public <R> CompletionStage<R> submit(Command<R> command, Duration limit) {
-                return command instanceof IdentityCommand.SetSessionSecret
-                        ? CompletableFuture.failedFuture(new FlareException(Fault.UNAVAILABLE, "No leader"))
-                        : super.submit(command, limit);
-            }
-        };
-        assertThatThrownBy(() -> await(new UserService(failing, Duration.ofSeconds(5), clock).endSessions(JOB.id())))
-                .hasMessageContaining("No leader");
+        UserService failing = serviceThatDelays(
+                IdentityCommand.SetSessionSecret.class,
+                CompletableFuture.failedFuture(new FlareException(Fault.UNAVAILABLE, "No leader")));
+        assertThatThrownBy(() -> await(failing.endSessions(JOB.id()))).hasMessageContaining("No leader");
         String token = newJobToken();
         endSessionsAndUpgrade(JOB.id());
 
@@ -336,11 +332,56 @@ class ExternalUsersTest extends ProviderFixture {
     }
 
     @Test
+    void revocationByAnOlderVersionAppliesAfterALateEndOfSessionsOfARemovedUser() {
+        createJob();
+        await(users.endSessions(JOB.id()));
+        CompletableFuture<Void> release = new CompletableFuture<>();
+        CompletionStage<Void> late = serviceThatDelays(IdentityCommand.SetSessionSecret.class, release)
+                .endSessions(JOB.id());
+        Awaitility.await().until(() -> release.getNumberOfDependents() > 0);
+        await(metadata.submit(new Command.RemoveUser(JOB.id())));
+        clock.move(Duration.ofSeconds(1));
+        createJob();
+        String token = newJobToken();
+        endSessionsAndUpgrade(JOB.id());
+        release.complete(null);
+        await(late);
+
+        assertFails(assumeJob(token), DENIED, "were ended");
+    }
+
+    @Test
+    void overlappingEndsOfSessionsReviveNoToken() {
+        createJob();
+        CompletableFuture<Void> release = new CompletableFuture<>();
+        UserService delaying = serviceThatDelays(Command.SaveCursor.class, release);
+        CompletionStage<Void> first = delaying.endSessions(JOB.id());
+        Awaitility.await().until(() -> release.getNumberOfDependents() > 0);
+        String token = newJobToken();
+        CompletionStage<Void> second = delaying.endSessions(JOB.id());
+        release.complete(null);
+        await(first);
+        await(second);
+
+        assertFails(assumeJob(token), DENIED, "were ended");
+    }
+
+    @Test
+    void endOfSessionsCorrectsACutoffFromAClockThatWasFarAhead() {
+        createJob();
+        await(serviceWithClockOffset(Duration.ofDays(365)).endSessions(JOB.id()));
+        await(users.endSessions(JOB.id()));
+        clock.move(Duration.ofMinutes(15));
+
+        assertThat(await(assumeJob(newJobToken())).user().id()).isEqualTo(JOB.id());
+    }
+
+    @Test
     void endOfSessionsOnANodeWithASlowClockRevivesNoToken() {
         createJob();
         String token = newJobToken();
         await(users.endSessions(JOB.id()));
-        await(serviceWithASlowClock().endSessions(JOB.id()));
+        await(serviceWithClockOffset(Duration.ofSeconds(-30)).endSessions(JOB.id()));
 
         assertFails(assumeJob(token), DENIED, "were ended");
     }
@@ -350,7 +391,9 @@ class ExternalUsersTest extends ProviderFixture {
         CanonicalId id = await(people.logIn(withGroups("adm", "dev"))).id();
         Providers.Verified unused = withGroups("adm", "dev");
         await(users.policies().changeUser(id, Change.none(), Change.removing(List.of(ADMINS))));
-        await(serviceWithASlowClock().policies().changeUser(id, Change.none(), Change.removing(List.of(DEVS))));
+        await(serviceWithClockOffset(Duration.ofSeconds(-30))
+                .policies()
+                .changeUser(id, Change.none(), Change.removing(List.of(DEVS))));
 
         assertFails(people.logInWithToken(unused), DENIED, "has no permissions");
     }
@@ -545,8 +588,29 @@ class ExternalUsersTest extends ProviderFixture {
         return new WebIdentities(providers, users).resolve(token, Optional.of(JOB.name()), AuditEntry.NONE);
     }
 
-    private UserService serviceWithASlowClock() {
-        return new UserService(metadata, Duration.ofSeconds(5), Clock.offset(clock, Duration.ofSeconds(-30)));
+    private UserService serviceWithClockOffset(Duration offset) {
+        return new UserService(metadata, Duration.ofSeconds(5), Clock.offset(clock, offset));
+    }
+
+    /** Returns a service whose first command of the type waits for {@code release}, and fails if that fails. */
+    private UserService serviceThatDelays(Class<?> type, CompletionStage<Void> release) {
+        AtomicBoolean isFirst = new AtomicBoolean(true);
+        Metadata delaying = new ForwardingMetadata(() -> metadata) {
+            @Override
+            public <R> CompletionStage<R> submit(Command<R> command, Duration limit) {
+                return turnOf(command).thenCompose(released -> super.submit(command, limit));
+            }
+
+            @Override
+            public <R> CompletionStage<R> submitInSession(long session, Command<R> command, Duration limit) {
+                return turnOf(command).thenCompose(released -> super.submitInSession(session, command, limit));
+            }
+
+            private CompletionStage<Void> turnOf(Command<?> command) {
+                return type.isInstance(command) && isFirst.getAndSet(false) ? release : CompletableFuture.allOf();
+            }
+        };
+        return new UserService(delaying, Duration.ofSeconds(5), clock);
     }
 
     private void endSessionsAndUpgrade(CanonicalId id) {
