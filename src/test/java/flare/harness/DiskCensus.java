@@ -212,9 +212,24 @@ final class DiskCensus {
                 });
         JsonNode metadata = Admin.post(api.get(), "/admin/fsck");
         assertThat(metadata.path("problems").asInt()).as("%s", metadata).isZero();
-        JsonNode disks = Admin.compareDisks(api.get());
+        // A comparison repairs what it finds, so repeating it after any other finding would hide a fault.
+        JsonNode disks = await("healing of the queued shards")
+                .atMost(limit)
+                .pollDelay(Duration.ZERO)
+                .pollInterval(Duration.ofSeconds(1))
+                .until(() -> Admin.compareDisks(api.get()), report -> !hasOnlyQueuedShards(report));
         assertThat(disks.path("first")).as("%s", disks).isEmpty();
         assertThat(disks.path("notAsked")).as("%s", disks).isEmpty();
+    }
+
+    private static boolean hasOnlyQueuedShards(JsonNode report) {
+        JsonNode findings = report.path("first");
+        for (JsonNode finding : findings) {
+            if (!finding.asText().endsWith("is queued for healing")) {
+                return false;
+            }
+        }
+        return !findings.isEmpty() && report.path("repaired").asLong() == 0;
     }
 
     private static boolean hasChunkHeader(Path file) {

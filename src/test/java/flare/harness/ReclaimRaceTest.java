@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -61,15 +62,18 @@ class ReclaimRaceTest {
             Body fresh = new Body(3, CHUNK_BYTES);
             assertThat(client.put("overwritten", overwritten.bytes())).isEqualTo(200);
             assertThat(client.put("deleted", deleted.bytes())).isEqualTo(200);
+            // Readers that finished before the check would release the chunks.
+            CountDownLatch checked = new CountDownLatch(1);
             List<Future<Boolean>> readers = new ArrayList<>();
             for (int i = 0; i < READERS; i++) {
-                readers.add(slowRead(flare, "overwritten", overwritten));
-                readers.add(slowRead(flare, "deleted", deleted));
+                readers.add(slowRead(flare, "overwritten", overwritten, checked));
+                readers.add(slowRead(flare, "deleted", deleted, checked));
             }
             assertThat(client.put("overwritten", fresh.bytes())).isEqualTo(200);
             assertThat(client.delete("deleted")).isEqualTo(204);
             await().until(() -> counts(flare).path("freed").asLong() > 0);
             assertThat(chunkFiles()).as("chunk files while they are read").hasSize(2 * (2 * 64 + 1));
+            checked.countDown();
             for (Future<Boolean> reader : readers) {
                 assertThat(reader.get()).isTrue();
             }
@@ -132,10 +136,11 @@ class ReclaimRaceTest {
         }
     }
 
-    private Future<Boolean> slowRead(Flare flare, String key, Body body) throws IOException {
+    private Future<Boolean> slowRead(Flare flare, String key, Body body, CountDownLatch start) throws IOException {
         SlowGet read = new SlowGet(flare.objects(), key);
         return threads.submit(() -> {
             try (read) {
+                start.await();
                 return body.is(read.readOver(READING_MILLIS, OBJECT_BYTES));
             }
         });
