@@ -93,8 +93,9 @@ final class RevocationRecords {
     }
 
     /**
-     * Keeps a later cutoff, which a node with a faster clock may have stored. It is limited to {@link #MAX_CLOCK_SKEW}
-     * ahead, so that repeating the revocation corrects a cutoff from a wrong clock.
+     * Stores the later of {@code millis} and the stored cutoff, so that a slow clock cannot weaken a revocation. The
+     * result is at most {@link #MAX_CLOCK_SKEW} after {@code millis}, so that repeating a revocation corrects a cutoff
+     * from a clock that was far ahead.
      */
     private CompletionStage<Void> raiseCutoff(String key, long millis, String secretFingerprint, long generation) {
         return cursors.read(key).thenCompose(stored -> {
@@ -156,7 +157,7 @@ final class RevocationRecords {
     /** Older versions only counted the ends of sessions, and kept no trace of a removed user. */
     private static long unrecordedCutoff(UserInfo user, WorkerCursor ended, UpgradeTime.Span upgrade) {
         long createdMillis = user.origin().isPresent() ? user.created().toEpochMilli() : 0;
-        // The record may belong to a request that failed, or to a removed user of the same account.
+        // Ignore the recorded generation if its request failed, or if it belongs to a removed user of the same account.
         boolean isApplied = ended.number(MILLIS) >= user.created().toEpochMilli()
                 && user.sessionSecret().map(RevocationRecords::fingerprint).equals(Optional.of(ended.position()));
         long recordedGeneration = isApplied ? ended.number(GENERATION) : 0;
