@@ -22,9 +22,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Cluster-wide locks for the accounts at identity providers. Below {@link FeatureLevel#REVOCATIONS}, the state machine
- * applies a login without checking its token against later logins or revocations. The API node makes those checks, and
- * holds the account's lock until the login is written.
+ * Cluster-wide locks for local users and for accounts at identity providers. Below {@link FeatureLevel#REVOCATIONS}, the
+ * state machine applies a login without checking its token against later logins or revocations. The API node makes those
+ * checks, and holds the account's lock until the login or revocation is written.
  *
  * <p>Each lock is a ticket lock. A session's ticket is stored in the row of a dummy worker, because older versions can
  * apply the commands for workers. START assigns a ticket number that increases with the log position, and PAUSE releases

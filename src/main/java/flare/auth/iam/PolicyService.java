@@ -110,6 +110,6 @@ public final class PolicyService {
         IdentityCommand.ChangeUser change = new IdentityCommand.ChangeUser(user, policies, groups);
         return policies.remove().isEmpty() && groups.remove().isEmpty()
                 ? store.submit(change)
-                : users.revoke(user, RevocationRecords.Kind.WITHDRAWAL, change);
+                : users.revoke(user, change);
     }
 }

@@ -20,18 +20,13 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.ToLongFunction;
 
 /**
  * Stores the facts about revocations that the rows of users lack. Below {@link FeatureLevel#REVOCATIONS}, those rows have
  * no revocation times.
  */
 final class RevocationRecords {
-
-    enum Kind {
-        WITHDRAWAL,
-        END_OF_SESSIONS,
-        REMOVAL
-    }
 
     private static final String MILLIS = "millis";
     private static final String GENERATION = "generation";
@@ -57,51 +52,58 @@ final class RevocationRecords {
     }
 
     /** Must complete before the revocation is submitted, so that no token is accepted between the two. */
-    CompletionStage<Void> record(CanonicalId id, Kind kind, Command<?> revocation) {
+    CompletionStage<Void> record(CanonicalId id, Command<?> revocation) {
         return store.read(new Query.GetUser(id))
-                .thenCompose(found ->
-                        found.map(user -> record(user, kind, revocation)).orElseGet(RevocationRecords::done));
+                .thenCompose(found -> found.filter(
+                                user -> lockPurpose(user, revocation).isPresent())
+                        .map(user -> areNeeded().thenCompose(needed -> needed ? save(user, revocation) : done()))
+                        .orElseGet(RevocationRecords::done));
     }
 
-    private CompletionStage<Void> record(UserInfo user, Kind kind, Command<?> revocation) {
-        if (user.origin().isEmpty() && kind != Kind.END_OF_SESSIONS && !reservesLocalName(user, kind)) {
-            return done();
+    /** Returns the purpose of the lock that recording the revocation needs, or empty if there is nothing to record. */
+    static Optional<AccountLocks.Purpose> lockPurpose(UserInfo user, Command<?> revocation) {
+        if (user.origin().isPresent() || revocation instanceof IdentityCommand.SetSessionSecret) {
+            return Optional.of(AccountLocks.Purpose.REVOCATION);
         }
-        return areNeeded().thenCompose(needed -> needed ? save(user, kind, revocation) : done());
+        // A first login can only claim a name that contains "@".
+        return revocation instanceof Command.RemoveUser && user.name().value().contains("@")
+                ? Optional.of(AccountLocks.Purpose.NAME_RESERVATION)
+                : Optional.empty();
     }
 
-    /** Returns true for the removal of a local user whose name has the form of a name from a provider. */
-    static boolean reservesLocalName(UserInfo user, Kind kind) {
-        return kind == Kind.REMOVAL
-                && user.origin().isEmpty()
-                && user.name().value().contains("@");
-    }
-
-    private CompletionStage<Void> save(UserInfo user, Kind kind, Command<?> revocation) {
+    private CompletionStage<Void> save(UserInfo user, Command<?> revocation) {
         // The cutoff must cover the last login's token, even if the provider's clock is ahead.
         long millis = Math.max(clock.millis(), issuedInRow(user));
         String account = account(user);
         if (revocation instanceof IdentityCommand.SetSessionSecret set) {
-            return raiseCutoff(endedKey(account), millis, fingerprint(set.secret()), user.sessionGeneration() + 1);
+            // Generation 0 keeps the time of the upgrade as a cutoff for an end of sessions that has no record.
+            return raiseCutoff(
+                    endedKey(account),
+                    millis,
+                    fingerprint(set.secret()),
+                    stored -> hasUnrecordedEnd(user, stored) ? 0 : user.sessionGeneration() + 1);
         }
-        if (kind == Kind.WITHDRAWAL) {
-            return raiseCutoff(withdrawnKey(account), millis, "", 0);
+        if (revocation instanceof Command.RemoveUser) {
+            // A local user may be created again with the same id, so its removal sets no cutoff.
+            return (user.origin().isPresent() ? raiseCutoff(endedKey(account), millis, "", stored -> 0) : done())
+                    .thenCompose(saved -> cursors.save(nameKey(user.name()), new WorkerCursor(account, Map.of())));
         }
-        // A local user may be created again with the same id, so its removal sets no cutoff.
-        return (user.origin().isPresent() ? raiseCutoff(endedKey(account), millis, "", 0) : done())
-                .thenCompose(saved -> cursors.save(nameKey(user.name()), new WorkerCursor(account, Map.of())));
+        return raiseCutoff(withdrawnKey(account), millis, "", stored -> 0);
     }
 
     /**
-     * Stores the later of {@code millis} and the stored cutoff, so that a slow clock cannot weaken a revocation. The
-     * result is at most {@link #MAX_CLOCK_SKEW} after {@code millis}, so that repeating a revocation corrects a cutoff
+     * Stores the later of {@code millis} and the stored cutoff, but at most {@link #MAX_CLOCK_SKEW} after {@code millis}.
+     * A clock that is slow by less than that cannot weaken a revocation, and repeating a revocation corrects a cutoff
      * from a clock that was far ahead.
      */
-    private CompletionStage<Void> raiseCutoff(String key, long millis, String secretFingerprint, long generation) {
+    private CompletionStage<Void> raiseCutoff(
+            String key, long millis, String secretFingerprint, ToLongFunction<WorkerCursor> generation) {
         return cursors.read(key).thenCompose(stored -> {
             long cutoff = Math.max(millis, Math.min(stored.number(MILLIS), millis + MAX_CLOCK_SKEW.toMillis()));
             return cursors.save(
-                    key, new WorkerCursor(secretFingerprint, Map.of(MILLIS, cutoff, GENERATION, generation)));
+                    key,
+                    new WorkerCursor(
+                            secretFingerprint, Map.of(MILLIS, cutoff, GENERATION, generation.applyAsLong(stored))));
         });
     }
 
@@ -157,16 +159,19 @@ final class RevocationRecords {
     /** Older versions only counted the ends of sessions, and kept no trace of a removed user. */
     private static long unrecordedCutoff(UserInfo user, WorkerCursor ended, UpgradeTime.Span upgrade) {
         long createdMillis = user.origin().isPresent() ? user.created().toEpochMilli() : 0;
-        // Ignore the recorded generation if its request failed, or if it belongs to a removed user of the same account.
-        boolean isApplied = ended.number(MILLIS) >= user.created().toEpochMilli()
-                && user.sessionSecret().map(RevocationRecords::fingerprint).equals(Optional.of(ended.position()));
-        long recordedGeneration = isApplied ? ended.number(GENERATION) : 0;
-        boolean hasUnrecordedEnd = user.sessionsEndedMillis() == 0 && user.sessionGeneration() > recordedGeneration;
-        if (hasUnrecordedEnd || createdMillis > upgrade.lastMillis()) {
+        if (hasUnrecordedEnd(user, ended) || createdMillis > upgrade.lastMillis()) {
             return upgrade.lastMillis();
         }
         // An older node may have removed an earlier user of this person at any time before this one was created.
         return createdMillis > upgrade.firstMillis() ? createdMillis : 0;
+    }
+
+    private static boolean hasUnrecordedEnd(UserInfo user, WorkerCursor ended) {
+        // Ignore the recorded generation if its request failed, or if it belongs to a removed user of the same account.
+        boolean isApplied = ended.number(MILLIS) >= user.created().toEpochMilli()
+                && user.sessionSecret().map(RevocationRecords::fingerprint).equals(Optional.of(ended.position()));
+        long recordedGeneration = isApplied ? ended.number(GENERATION) : 0;
+        return user.sessionsEndedMillis() == 0 && user.sessionGeneration() > recordedGeneration;
     }
 
     /** Returns true if the login asks for the name of another person's removed user. */

@@ -165,7 +165,7 @@ public final class UserService {
 
     /** Removes a user with all keys and policies. The user's buckets and objects remain and keep their owner id. */
     public CompletionStage<Void> remove(CanonicalId user) {
-        return revoke(user, RevocationRecords.Kind.REMOVAL, new Command.RemoveUser(user));
+        return revoke(user, new Command.RemoveUser(user));
     }
 
     /** Enables or disables a user. All keys of a disabled user are rejected. */
@@ -302,26 +302,16 @@ public final class UserService {
 
     /** Ends all temporary credentials and console logins of a user. Access keys keep working. */
     public CompletionStage<Void> endSessions(CanonicalId user) {
-        return revoke(
-                user,
-                RevocationRecords.Kind.END_OF_SESSIONS,
-                new IdentityCommand.SetSessionSecret(user, newSessionSecret(), true));
+        return revoke(user, new IdentityCommand.SetSessionSecret(user, newSessionSecret(), true));
     }
 
     /** Records and submits a revocation, so that no login with an earlier token can undo it. */
-    CompletionStage<Void> revoke(CanonicalId id, RevocationRecords.Kind kind, Command<Command.Done> command) {
-        Function<UserService, CompletionStage<Void>> step = users ->
-                users.revocations.record(id, kind, command).thenCompose(recorded -> users.store.submit(command));
-        return find(id).thenCompose(found -> {
-            if (found.filter(user -> user.origin().isPresent() || kind == RevocationRecords.Kind.END_OF_SESSIONS)
-                    .isPresent()) {
-                return withAccountLock(RevocationRecords.account(found.get()), AccountLocks.Purpose.REVOCATION, step);
-            }
-            return found.filter(user -> RevocationRecords.reservesLocalName(user, kind))
-                            .isPresent()
-                    ? withAccountLock(id.value(), AccountLocks.Purpose.NAME_RESERVATION, step)
-                    : step.apply(this);
-        });
+    CompletionStage<Void> revoke(CanonicalId id, Command<Command.Done> command) {
+        Function<UserService, CompletionStage<Void>> step =
+                users -> users.revocations.record(id, command).thenCompose(recorded -> users.store.submit(command));
+        return find(id).thenCompose(found -> found.flatMap(user -> RevocationRecords.lockPurpose(user, command)
+                        .map(purpose -> withAccountLock(RevocationRecords.account(user), purpose, step)))
+                .orElseGet(() -> step.apply(this)));
     }
 
     /** Returns the cutoffs that result from the removal of the subject's user. They are 0 if it never had one. */

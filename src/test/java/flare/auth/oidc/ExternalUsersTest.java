@@ -387,6 +387,18 @@ class ExternalUsersTest extends ProviderFixture {
     }
 
     @Test
+    void endOfSessionsOnANodeWithASlowClockRevivesNoTokenThatAnOlderVersionRevoked() {
+        createJob();
+        clock.move(Duration.ofMinutes(1));
+        String token = newJobToken();
+        endSessionsAndUpgrade(JOB.id());
+        await(serviceWithClockOffset(Duration.ofSeconds(-30)).endSessions(JOB.id()));
+
+        assertFails(assumeJob(token), DENIED, "were ended");
+        assertThat(await(assumeJob(newJobToken())).user().id()).isEqualTo(JOB.id());
+    }
+
+    @Test
     void withdrawalOnANodeWithASlowClockRevivesNoToken() {
         CanonicalId id = await(people.logIn(withGroups("adm", "dev"))).id();
         Providers.Verified unused = withGroups("adm", "dev");
@@ -572,7 +584,6 @@ class ExternalUsersTest extends ProviderFixture {
         }
     }
 
-    /** Ends the sessions as an older version did, without recording the time. */
     private void createJob() {
         await(users.create(JOB, Optional.empty()));
         await(users.changeTrustRules(
@@ -613,6 +624,7 @@ class ExternalUsersTest extends ProviderFixture {
         return new UserService(delaying, Duration.ofSeconds(5), clock);
     }
 
+    /** Ends the sessions as an older version did, without recording the time. */
     private void endSessionsAndUpgrade(CanonicalId id) {
         await(metadata.submit(
                 new IdentityCommand.SetSessionSecret(id, SessionSecret.random(new SecureRandom()), true)));
