@@ -181,6 +181,7 @@ public final class FileChunkStore implements ChunkStore {
                 store.trash.postponeExpiry();
                 store.threads.execute(store::countQuarantined);
                 store.scheduleHousekeeping();
+                store.space.share(store.volume);
                 return store;
             } catch (IOException | RuntimeException | Error e) {
                 directory.close();
@@ -419,6 +420,7 @@ public final class FileChunkStore implements ChunkStore {
             closed = true;
         }
         threads.close();
+        space.close();
         inventory.clear();
         try (directory) {
             copies.packs().ifPresent(Packs::close);

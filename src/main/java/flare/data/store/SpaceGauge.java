@@ -7,6 +7,10 @@ import flare.data.disk.Disk.Space;
 import flare.data.disk.FailStopDisk;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -15,12 +19,16 @@ import java.util.concurrent.atomic.AtomicLong;
 /**
  * Tracks free space. It measures periodically and subtracts the bytes written in between, so that admitting a write
  * needs no system call. When only the reserved space is left, it rejects writes and empties the trash.
+ *
+ * <p>The stores of one process count each other's writes if they are on the same volume, as with {@code flare server DIR}.
  */
 final class SpaceGauge {
 
     private static final long MAX_AGE_NANOS = TimeUnit.SECONDS.toNanos(1);
     /** If less than this fraction of the disk is free, compaction becomes more aggressive. */
     private static final double LOW_SPACE_FRACTION = 0.2;
+
+    private static final Map<String, Set<SpaceGauge>> BY_VOLUME = new ConcurrentHashMap<>();
 
     private final Disk disk;
     private final Path directory;
@@ -34,6 +42,9 @@ final class SpaceGauge {
     private final AtomicLong largestRejected = new AtomicLong();
 
     private final AtomicBoolean measuring = new AtomicBoolean();
+    /** The gauges whose writes use the same free space, including this one. */
+    private volatile Set<SpaceGauge> sharing = Set.of(this);
+
     private volatile Space measured;
     private volatile long measuredAtNanos;
 
@@ -46,6 +57,19 @@ final class SpaceGauge {
         this.trash = trash;
         this.measured = disk.space(directory);
         this.measuredAtNanos = System.nanoTime();
+    }
+
+    /** Shares the accounting with the other gauges of the volume until {@link #close}, unless the volume is unknown. */
+    void share(String volume) {
+        if (!volume.isEmpty()) {
+            Set<SpaceGauge> gauges = BY_VOLUME.computeIfAbsent(volume, unused -> new CopyOnWriteArraySet<>());
+            gauges.add(this);
+            sharing = gauges;
+        }
+    }
+
+    void close() {
+        BY_VOLUME.values().forEach(gauges -> gauges.remove(this));
     }
 
     Space space() {
@@ -73,7 +97,15 @@ final class SpaceGauge {
 
     private boolean isShortOf(long bytes) {
         Space space = space();
-        return space.usable() - inFlightBytes.get() - bytes < space.total() * reserve;
+        return space.usable() - inFlightOnVolume() - bytes < space.total() * reserve;
+    }
+
+    private long inFlightOnVolume() {
+        long bytes = 0;
+        for (SpaceGauge gauge : sharing) {
+            bytes += gauge.inFlightBytes.get();
+        }
+        return bytes;
     }
 
     /** Returns the amount of free space that new writes may not use. */
@@ -96,7 +128,7 @@ final class SpaceGauge {
                     Kind.FULL,
                     "Not enough free space in " + directory + " for " + bytes + " bytes: " + space().usable()
                             + " bytes are free, of which " + (long) (space().total() * reserve)
-                            + " are the reserve and " + inFlightBytes.get() + " are needed by writes in flight");
+                            + " are the reserve and " + inFlightOnVolume() + " are needed by writes in flight");
         }
     }
 
@@ -111,7 +143,7 @@ final class SpaceGauge {
 
     /** Releases the reservation of {@code bytes}, and accounts for the bytes that were actually written. */
     void ended(long bytes, long bytesWritten) {
-        writtenSince.addAndGet(bytesWritten);
+        sharing.forEach(gauge -> gauge.writtenSince.addAndGet(bytesWritten));
         inFlightBytes.addAndGet(-bytes);
     }
 

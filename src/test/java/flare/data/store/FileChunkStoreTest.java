@@ -18,6 +18,7 @@ import flare.data.store.ChunkStore.TrashUsage;
 import flare.data.store.ChunkStore.WriteSpec;
 import flare.model.ChunkId;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
@@ -36,6 +37,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
 
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class FileChunkStoreTest {
@@ -263,6 +265,47 @@ class FileChunkStoreTest {
     }
 
     @Test
+    void storesOnOneVolumeCountEachOthersWrites(@TempDir Path volume) throws IOException {
+        byte[] content = bytes(new Random(9), 300_000);
+        try (FileChunkStore first = openOn(volume.resolve("first"));
+                FileChunkStore second = openOn(volume.resolve("second"))) {
+            disk.setCapacity(500_000);
+            first.measureSpace();
+            second.measureSpace();
+            OpenWrite inFlight = begin(first, chunk(1), content.length);
+            assertThat(kind(() -> fixture.put(second, chunk(2), content))).isEqualTo(Kind.FULL);
+            inFlight.source.fail(new IllegalStateException("given up"));
+            assertThatThrownBy(() -> await(inFlight.result)).hasMessage("given up");
+
+            fixture.put(first, chunk(1), content);
+            assertThatThrownBy(() -> fixture.put(second, chunk(2), content)).hasMessageContaining("are the reserve");
+        }
+    }
+
+    @Test
+    void aClosedStoreReservesNoSpaceOnItsVolume(@TempDir Path volume) throws IOException {
+        try (FileChunkStore second = openOn(volume.resolve("second"))) {
+            try (FileChunkStore first = openOn(volume.resolve("first"))) {
+                begin(first, chunk(1), 300_000);
+            }
+            disk.setCapacity(500_000);
+            second.measureSpace();
+
+            assertThat(fixture.put(second, chunk(2), new byte[300_000]).length())
+                    .isEqualTo(300_000);
+        }
+    }
+
+    /** Opens a store on the simulated disk. The real directory of that name only provides the device number. */
+    private FileChunkStore openOn(Path root) throws IOException {
+        Files.createDirectory(root);
+        for (int depth = 1; depth < root.getNameCount(); depth++) {
+            disk.createDirectory(root.getRoot().resolve(root.subpath(0, depth)));
+        }
+        return StoreFixture.open(disk, root);
+    }
+
+    @Test
     void aDiskThatFillsUpDuringAWriteKeepsNoPartialCopyAndDoesNotFail() {
         disk.setCapacity(500_000 + 200);
         assertThat(kind(() -> fixture.put(store, CHUNK, new byte[700_000], WriteSpec.upload(-1))))
@@ -362,8 +405,12 @@ class FileChunkStoreTest {
     }
 
     private OpenWrite begin(ChunkId chunk, long length) {
+        return begin(store, chunk, length);
+    }
+
+    private OpenWrite begin(FileChunkStore target, ChunkId chunk, long length) {
         var run = Source.<ByteString>queue(10)
-                .toMat(store.write(chunk, WriteSpec.upload(length)), Keep.both())
+                .toMat(target.write(chunk, WriteSpec.upload(length)), Keep.both())
                 .run(fixture.system);
         run.first().offer(ByteString.fromString("abc"));
         // The element is consumed once the write has been admitted.
