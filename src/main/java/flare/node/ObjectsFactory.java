@@ -71,6 +71,7 @@ final class ObjectsFactory {
                 nodes.placement(),
                 nodes.connected(),
                 nodes::isSilent,
+                nodes::fullCount,
                 nodes.reads(),
                 nodes.writes(),
                 settings.object(),

@@ -82,8 +82,6 @@ public final class MemoryDataNode implements DataNode {
     /** If true, reads and verifications fail with an I/O error. */
     volatile boolean unreadable;
 
-    volatile DiskState disk = DiskState.OK;
-
     MemoryDataNode(int number) {
         this.uuid = new UUID(0, number);
     }
@@ -261,7 +259,7 @@ public final class MemoryDataNode implements DataNode {
     @Override
     public CompletionStage<NodeHealth> health() {
         return CompletableFuture.completedFuture(new NodeHealth(
-                uuid, Optional.empty(), 1, uuid, 100, 50, disk, 0, 0, 0, 0, "", true, DataNode.Slot.NONE));
+                uuid, Optional.empty(), 1, uuid, 100, 50, DiskState.OK, 0, 0, 0, 0, "", true, DataNode.Slot.NONE));
     }
 
     @Override

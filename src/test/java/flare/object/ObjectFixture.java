@@ -78,6 +78,8 @@ public final class ObjectFixture implements AutoCloseable {
     final Set<NodeId> unusable = java.util.concurrent.ConcurrentHashMap.newKeySet();
     /** Nodes that were removed from the cluster. */
     private final Set<NodeId> removed = java.util.concurrent.ConcurrentHashMap.newKeySet();
+    /** Nodes that health probes report as full. */
+    final Set<NodeId> reportedFull = java.util.concurrent.ConcurrentHashMap.newKeySet();
     /** Nodes that health probes report as unresponsive. */
     final Set<NodeId> unresponsive = java.util.concurrent.ConcurrentHashMap.newKeySet();
     /** Nodes that count as running in this process. */
@@ -186,6 +188,7 @@ public final class ObjectFixture implements AutoCloseable {
                 new CurrentPlacement(),
                 new Nodes(),
                 unresponsive::contains,
+                reportedFull::size,
                 slowReadNodes,
                 slowWriteNodes,
                 settings,

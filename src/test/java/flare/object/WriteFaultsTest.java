@@ -11,7 +11,6 @@ import static org.awaitility.Awaitility.await;
 
 import flare.chunk.Chunker;
 import flare.config.PlacementSettings.Strategy;
-import flare.data.DataNode.DiskState;
 import flare.data.DataNodeException.Kind;
 import flare.metadata.Command;
 import flare.model.Fault;
@@ -234,7 +233,8 @@ class WriteFaultsTest {
         try (ObjectFixture flare = ObjectFixture.of(system, 2, 2)) {
             flare.unusable.add(new NodeId(1));
             assertThat(flare.putFault(BYTES)).isEqualTo(Fault.UNAVAILABLE);
-            flare.node(1).disk = DiskState.FULL;
+            // The node itself may have space again, because the failed uploads have released it.
+            flare.reportedFull.add(new NodeId(1));
             assertThat(flare.putFault(BYTES)).isEqualTo(Fault.INSUFFICIENT_STORAGE);
             flare.assertAbandoned();
         }

@@ -20,6 +20,7 @@ import org.apache.pekko.stream.Materializer;
  * The dependencies of the write path and the read path.
  *
  * @param unresponsive tests whether health probes have found a data node unresponsive
+ * @param fullNodeCount supplies the number of active data nodes that health probes have found full
  * @param slowReadNodes tracks nodes that are slow for reads
  * @param slowWriteNodes tracks nodes that are slow for writes
  * @param heap the memory budget that transfers share with connections
@@ -32,6 +33,7 @@ public record ObjectEnvironment(
         Placement placement,
         DataNodes dataNodes,
         Predicate<NodeId> unresponsive,
+        LongSupplier fullNodeCount,
         SlowNodeTracker slowReadNodes,
         SlowNodeTracker slowWriteNodes,
         ObjectSettings settings,

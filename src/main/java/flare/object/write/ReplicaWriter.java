@@ -79,7 +79,7 @@ final class ReplicaWriter {
                     : environment.placement().place(id, copies, ExcludedNodes.NONE);
             return any.thenCompose(found -> found.size() >= quorum
                     ? CompletableFuture.completedFuture(found)
-                    : PlacementFailure.explain(environment, quorum, found.size()));
+                    : CompletableFuture.failedFuture(PlacementFailure.explain(environment, quorum, found.size())));
         });
     }
 

@@ -42,7 +42,8 @@ final class ShardPlacement {
                         : placement.placeStripe(first, shards, zoneLimit, ExcludedNodes.NONE))
                 .thenCompose(nodes -> nodes.size() >= required
                         ? CompletableFuture.completedFuture(new StripeNodes(first, nodes))
-                        : PlacementFailure.explain(upload.environment(), required, nodes.size()));
+                        : CompletableFuture.failedFuture(
+                                PlacementFailure.explain(upload.environment(), required, nodes.size())));
     }
 
     private CompletionStage<List<NodeId>> choose(ChunkId first, int count, ExcludedNodes excluded) {
