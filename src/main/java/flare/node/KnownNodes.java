@@ -152,13 +152,6 @@ final class KnownNodes {
         return map.find(node).filter(NodeView::isUnresponsive).isPresent();
     }
 
-    long fullCount() {
-        return map.nodes().stream()
-                .filter(view -> view.node().state() == NodeState.ACTIVE)
-                .filter(view -> view.responding() && view.disk() == Probe.Disk.FULL)
-                .count();
-    }
-
     /** @param localDisks provides the path of a disk that has been out of service since this process started */
     List<NodeHealth> health(List<DiskState> localDisks) {
         return map.nodes().stream()

@@ -71,7 +71,7 @@ final class ObjectsFactory {
                 nodes.placement(),
                 nodes.connected(),
                 nodes::isSilent,
-                nodes::fullCount,
+                nodes.map()::fullNodes,
                 nodes.reads(),
                 nodes.writes(),
                 settings.object(),

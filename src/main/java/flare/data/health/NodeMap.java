@@ -1,6 +1,7 @@
 package flare.data.health;
 
 import flare.model.NodeId;
+import flare.model.NodeState;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -41,6 +42,14 @@ public final class NodeMap {
 
     public int usableNodes() {
         return (int) views.stream().filter(NodeView::usable).count();
+    }
+
+    /** Returns the number of nodes that are ACTIVE, respond to probes and report a full disk. */
+    public int fullNodes() {
+        return (int) views.stream()
+                .filter(view -> view.node().state() == NodeState.ACTIVE)
+                .filter(view -> view.responding() && view.disk() == Probe.Disk.FULL)
+                .count();
     }
 
     /** Returns the time at which an unhealthy node failed, or empty if this process has never seen the node healthy. */

@@ -181,7 +181,7 @@ public final class FileChunkStore implements ChunkStore {
                 store.trash.postponeExpiry();
                 store.threads.execute(store::countQuarantined);
                 store.scheduleHousekeeping();
-                store.space.share(store.volume);
+                Volume.device(root).ifPresent(store.space::share);
                 return store;
             } catch (IOException | RuntimeException | Error e) {
                 directory.close();

@@ -2,7 +2,6 @@ package flare.data.store;
 
 import flare.data.DataNodeException;
 import flare.data.DataNodeException.Kind;
-import flare.data.disk.Disk;
 import flare.data.disk.Disk.Space;
 import flare.data.disk.FailStopDisk;
 import java.io.IOException;
@@ -21,6 +20,7 @@ import java.util.concurrent.atomic.AtomicLong;
  * needs no system call. When only the reserved space is left, it rejects writes and empties the trash.
  *
  * <p>The stores of one process count each other's writes if they are on the same volume, as with {@code flare server DIR}.
+ * If their directories have separate project quotas, this underestimates the free space until the next measurement.
  */
 final class SpaceGauge {
 
@@ -28,9 +28,9 @@ final class SpaceGauge {
     /** If less than this fraction of the disk is free, compaction becomes more aggressive. */
     private static final double LOW_SPACE_FRACTION = 0.2;
 
-    private static final Map<String, Set<SpaceGauge>> BY_VOLUME = new ConcurrentHashMap<>();
+    private static final Map<String, Set<SpaceGauge>> BY_DEVICE = new ConcurrentHashMap<>();
 
-    private final Disk disk;
+    private final FailStopDisk disk;
     private final Path directory;
     private final double reserve;
     private final Trash trash;
@@ -59,17 +59,15 @@ final class SpaceGauge {
         this.measuredAtNanos = System.nanoTime();
     }
 
-    /** Shares the accounting with the other gauges of the volume until {@link #close}, unless the volume is unknown. */
-    void share(String volume) {
-        if (!volume.isEmpty()) {
-            Set<SpaceGauge> gauges = BY_VOLUME.computeIfAbsent(volume, unused -> new CopyOnWriteArraySet<>());
-            gauges.add(this);
-            sharing = gauges;
-        }
+    /** Shares the accounting with the other gauges of the device until {@link #close}. */
+    void share(String device) {
+        Set<SpaceGauge> gauges = BY_DEVICE.computeIfAbsent(device, unused -> new CopyOnWriteArraySet<>());
+        gauges.add(this);
+        sharing = gauges;
     }
 
     void close() {
-        BY_VOLUME.values().forEach(gauges -> gauges.remove(this));
+        BY_DEVICE.values().forEach(gauges -> gauges.remove(this));
     }
 
     Space space() {
@@ -143,7 +141,12 @@ final class SpaceGauge {
 
     /** Releases the reservation of {@code bytes}, and accounts for the bytes that were actually written. */
     void ended(long bytes, long bytesWritten) {
-        sharing.forEach(gauge -> gauge.writtenSince.addAndGet(bytesWritten));
+        for (SpaceGauge gauge : sharing) {
+            // A failed disk is no longer measured, so its count would never be reset.
+            if (gauge.disk.failure().isEmpty()) {
+                gauge.writtenSince.addAndGet(bytesWritten);
+            }
+        }
         inFlightBytes.addAndGet(-bytes);
     }
 

@@ -11,6 +11,7 @@ import flare.placement.Placement;
 import flare.placement.SlowNodeTracker;
 import flare.util.memory.MemoryBudget;
 import io.micrometer.core.instrument.MeterRegistry;
+import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -33,7 +34,7 @@ public record ObjectEnvironment(
         Placement placement,
         DataNodes dataNodes,
         Predicate<NodeId> unresponsive,
-        LongSupplier fullNodeCount,
+        IntSupplier fullNodeCount,
         SlowNodeTracker slowReadNodes,
         SlowNodeTracker slowWriteNodes,
         ObjectSettings settings,

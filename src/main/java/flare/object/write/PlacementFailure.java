@@ -5,8 +5,8 @@ import flare.model.FlareException;
 import flare.object.common.ObjectEnvironment;
 
 /**
- * Determines why placement returned too few nodes: either disks are full, or nodes are down. It uses the same probe
- * results as placement, because a nearly full node may already report free space again when it is asked.
+ * Determines why placement returned too few nodes: either disks are full, or nodes are down. Like placement, it uses the
+ * latest probe results. A new probe could find the space that the rejected uploads have just released.
  */
 final class PlacementFailure {
 
@@ -14,7 +14,7 @@ final class PlacementFailure {
 
     /** Returns INSUFFICIENT_STORAGE if the full nodes would complete the quorum, and UNAVAILABLE otherwise. */
     static FlareException explain(ObjectEnvironment environment, int quorum, int found) {
-        long full = environment.fullNodeCount().getAsLong();
+        int full = environment.fullNodeCount().getAsInt();
         boolean outOfSpace = found + full >= quorum;
         return new FlareException(
                         outOfSpace ? Fault.INSUFFICIENT_STORAGE : Fault.UNAVAILABLE,

@@ -14,21 +14,26 @@ public final class Volume {
 
     /** Returns the machine's boot id and the device number, or an empty string if the platform has none. */
     public static String of(Path directory) {
+        return device(directory)
+                .flatMap(number -> boot().map(id -> id + "/" + number))
+                .orElse("");
+    }
+
+    /** Returns the device number, which is unique only on this machine, or empty if the platform has none. */
+    public static Optional<String> device(Path directory) {
         try {
-            Object device = Files.getAttribute(directory, "unix:dev");
-            return Optional.ofNullable(device)
-                    .map(number -> boot() + "/" + number)
-                    .orElse("");
+            return Optional.ofNullable(Files.getAttribute(directory, "unix:dev"))
+                    .map(Object::toString);
         } catch (IOException | UnsupportedOperationException | IllegalArgumentException notThisSystem) {
-            return "";
+            return Optional.empty();
         }
     }
 
-    private static String boot() {
+    private static Optional<String> boot() {
         try {
-            return Files.readString(BOOT).strip();
+            return Optional.of(Files.readString(BOOT).strip());
         } catch (IOException notLinux) {
-            throw new UnsupportedOperationException("This system has no boot id", notLinux);
+            return Optional.empty();
         }
     }
 }

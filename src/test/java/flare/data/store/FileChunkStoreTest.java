@@ -296,6 +296,22 @@ class FileChunkStoreTest {
         }
     }
 
+    @Test
+    void aFailedStoreIsNotChargedForLaterWritesOnItsVolume(@TempDir Path volume) throws IOException {
+        try (FileChunkStore failed = openOn(volume.resolve("first"));
+                FileChunkStore second = openOn(volume.resolve("second"))) {
+            disk.failSyncs(true);
+            assertThat(kind(() -> fixture.put(failed, chunk(1), new byte[300_000])))
+                    .isEqualTo(Kind.REFUSED);
+            disk.failSyncs(false);
+            long freeBytes = await(failed.health()).freeBytes();
+
+            fixture.put(second, chunk(2), new byte[300_000]);
+
+            assertThat(await(failed.health()).freeBytes()).isEqualTo(freeBytes);
+        }
+    }
+
     /** Opens a store on the simulated disk. The real directory of that name only provides the device number. */
     private FileChunkStore openOn(Path root) throws IOException {
         Files.createDirectory(root);
