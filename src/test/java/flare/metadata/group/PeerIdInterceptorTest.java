@@ -18,6 +18,18 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
+import org.apache.ratis.proto.grpc.RaftServerProtocolServiceGrpc;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.thirdparty.io.grpc.CallOptions;
+import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
+import org.apache.ratis.thirdparty.io.grpc.MethodDescriptor;
+import org.apache.ratis.thirdparty.io.grpc.netty.NettyChannelBuilder;
+import org.apache.ratis.thirdparty.io.grpc.stub.ClientCalls;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -30,6 +42,60 @@ class PeerIdInterceptorTest {
 
     @TempDir
     Path root;
+
+    /** Sends the requests directly, because a leader may not reconnect to a reused address for several seconds. */
+    @Test
+    void rejectsEachKindOfRequestForAnotherPeer() throws Exception {
+        try (RaftCluster cluster = RaftCluster.ofOne(root)) {
+            RaftMetadata a = cluster.start("a");
+            await().atMost(LIMIT).until(() -> a.status().sessionLive());
+            String address = a.peers()
+                    .list()
+                    .toCompletableFuture()
+                    .get(20, SECONDS)
+                    .get(0)
+                    .address();
+            RaftRpcRequestProto header = RaftRpcRequestProto.newBuilder()
+                    .setRequestorId(RaftPeerId.valueOf("b").toByteString())
+                    .setReplyId(RaftPeerId.valueOf("c").toByteString())
+                    .build();
+
+            assertRejected(
+                    address,
+                    RaftServerProtocolServiceGrpc.getAppendEntriesMethod(),
+                    AppendEntriesRequestProto.newBuilder()
+                            .setServerRequest(header)
+                            .build());
+            assertRejected(
+                    address,
+                    RaftServerProtocolServiceGrpc.getRequestVoteMethod(),
+                    RequestVoteRequestProto.newBuilder()
+                            .setServerRequest(header)
+                            .build());
+            assertRejected(
+                    address,
+                    RaftServerProtocolServiceGrpc.getInstallSnapshotMethod(),
+                    InstallSnapshotRequestProto.newBuilder()
+                            .setServerRequest(header)
+                            // The snapshot must not be rejected as outdated first.
+                            .setLeaderTerm(1000)
+                            .setLastRaftConfigurationLogEntryProto(
+                                    LogEntryProto.newBuilder().setIndex(1000))
+                            .build());
+        }
+    }
+
+    private static <Q> void assertRejected(String address, MethodDescriptor<Q, ?> method, Q request) {
+        ManagedChannel channel =
+                NettyChannelBuilder.forTarget(address).usePlaintext().build();
+        try {
+            CallOptions options = CallOptions.DEFAULT.withDeadlineAfter(LIMIT.toSeconds(), SECONDS);
+            assertThatThrownBy(() -> ClientCalls.blockingUnaryCall(channel, method, options, request))
+                    .hasMessageContaining("This address now belongs to peer a");
+        } finally {
+            channel.shutdownNow();
+        }
+    }
 
     @Test
     void aNewPeerDoesNotRespondForTheVoterThatHadItsAddress() throws Exception {
