@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import flare.metadata.Command;
 import flare.metadata.Metadata;
 import flare.metadata.Query;
+import flare.metadata.files.StoppedPeer;
 import flare.model.BucketId;
 import flare.model.BucketName;
 import flare.model.ObjectKey;
@@ -131,7 +132,15 @@ class RaftSupervisorTest {
                             .until(() -> pending.isDone()
                                     || metadata.status().leadingTerm().isEmpty());
                 } while (write.isDone() && !write.isCompletedExceptionally());
-                process.disks.restoreReadOnly((leader + 1) % 3);
+                // The leader may have begun to remove the first follower that stopped, and then needs the other's log.
+                List<String> voters = StoppedPeer.read(process.meta(leader))
+                        .orElseThrow()
+                        .voters()
+                        .get(0);
+                int follower = (leader + 1) % 3;
+                boolean remains =
+                        process.peerOn(follower).filter(voters::contains).isPresent();
+                process.disks.restoreReadOnly(remains ? follower : (leader + 2) % 3);
                 await().atMost(DiskProcess.LIMIT).until(supervisor::isReadOnly);
 
                 assertThat(DiskProcess.get(metadata.read(new Query.FindBucket(new BucketName("acknowledged")))))
