@@ -8,6 +8,7 @@ import flare.StartFailedException;
 import flare.util.io.DurableFiles;
 import java.io.IOException;
 import java.net.http.HttpResponse;
+import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -44,7 +45,9 @@ class LostMetadataTest {
             await().until(() -> server.admin("/health/ready").statusCode() == 200);
             assertThat(server.objects.put("after", body)).isEqualTo(200);
 
-            DurableFiles.deleteTree(meta);
+            // The running server may create a file in a directory that is being deleted.
+            await().ignoreException(DirectoryNotEmptyException.class)
+                    .untilAsserted(() -> DurableFiles.deleteTree(meta));
             assertReadOnly(server);
         }
         assertThat(meta).doesNotExist();
