@@ -65,7 +65,7 @@ final class RevocationRecords {
         if (user.origin().isPresent() || revocation instanceof IdentityCommand.SetSessionSecret) {
             return Optional.of(AccountLocks.Purpose.REVOCATION);
         }
-        // A first login can only claim a name that contains "@".
+        // Provider users always have "@" in their names, so no other local name needs a reservation.
         return revocation instanceof Command.RemoveUser && user.name().value().contains("@")
                 ? Optional.of(AccountLocks.Purpose.NAME_RESERVATION)
                 : Optional.empty();
@@ -76,7 +76,8 @@ final class RevocationRecords {
         long millis = Math.max(clock.millis(), issuedInRow(user));
         String account = account(user);
         if (revocation instanceof IdentityCommand.SetSessionSecret set) {
-            // Generation 0 keeps the time of the upgrade as a cutoff for an end of sessions that has no record.
+            // If an earlier revocation was not recorded, store generation 0, so that tokens from before the upgrade
+            // are still rejected.
             return raiseCutoff(
                     endedKey(account),
                     millis,
@@ -93,8 +94,8 @@ final class RevocationRecords {
 
     /**
      * Stores the later of {@code millis} and the stored cutoff, but at most {@link #MAX_CLOCK_SKEW} after {@code millis}.
-     * A clock that is slow by less than that cannot weaken a revocation, and repeating a revocation corrects a cutoff
-     * from a clock that was far ahead.
+     * This tolerates ordinary clock skew, and lets a repeated revocation correct a cutoff that is far in the future. If
+     * this node's clock is behind by more than the limit, the stored cutoff is lowered.
      */
     private CompletionStage<Void> raiseCutoff(
             String key, long millis, String secretFingerprint, ToLongFunction<WorkerCursor> generation) {

@@ -142,7 +142,7 @@ final class SpaceGauge {
     /** Releases the reservation of {@code bytes}, and accounts for the bytes that were actually written. */
     void ended(long bytes, long bytesWritten) {
         for (SpaceGauge gauge : sharing) {
-            // A failed disk is no longer measured, so its count would never be reset.
+            // Skip failed disks: only a measurement resets writtenSince, and they are no longer measured.
             if (gauge.disk.failure().isEmpty()) {
                 gauge.writtenSince.addAndGet(bytesWritten);
             }
