@@ -26,7 +26,7 @@ import java.util.stream.Collectors;
 public final class FeatureLevel {
 
     /** The highest level that this release can read and write. */
-    public static final int SUPPORTED = 12;
+    public static final int SUPPORTED = 13;
 
     /** The level that erasure coding requires. */
     public static final int ERASURE_CODING = 6;
