@@ -73,7 +73,7 @@ final class BucketCommand extends CommandGroup {
             name = "quota",
             mixinStandardHelpOptions = true,
             description = {
-                "Set or remove a bucket's quota.",
+                "Set or remove a bucket's quota. A limit that you leave out stays.",
                 "Writes that would exceed the quota are rejected; deletes are always allowed. Noncurrent "
                         + "versions, delete markers and parts of incomplete uploads count toward the quota."
             })
@@ -83,15 +83,15 @@ final class BucketCommand extends CommandGroup {
             @Option(
                             names = "--max-bytes",
                             paramLabel = "SIZE",
-                            description = "Maximum total size, such as 500MB, 50GiB or a number of bytes.")
+                            description = "Maximum total size, such as 500MB, 50GiB or a number of bytes, or none.")
                     @Nullable
                     String maxBytes,
             @Option(
                             names = "--max-objects",
                             paramLabel = "N",
-                            description = "Maximum number of objects, including noncurrent versions.")
+                            description = "Maximum number of objects, including noncurrent versions, or none.")
                     @Nullable
-                    Long maxObjects,
+                    String maxObjects,
             @Option(names = "--none", description = "Remove the quota.") boolean none) {
         if (none == (maxBytes != null || maxObjects != null)) {
             throw new ParameterException(
@@ -99,9 +99,15 @@ final class BucketCommand extends CommandGroup {
         }
         List<String> query = new ArrayList<>(List.of("bucket=" + Text.encoded(bucket)));
         if (maxBytes != null) {
-            query.add("max-bytes=" + MaxBytes.parse(maxBytes, spec.commandLine()));
+            query.add(
+                    "max-bytes=" + (maxBytes.equals("none") ? maxBytes : MaxBytes.parse(maxBytes, spec.commandLine())));
         }
         if (maxObjects != null) {
+            if (!maxObjects.matches("[0-9]+|none")) {
+                throw new ParameterException(
+                        spec.commandLine(),
+                        "Invalid --max-objects " + maxObjects + ": expected a whole number or none");
+            }
             query.add("max-objects=" + maxObjects);
         }
         server.post(

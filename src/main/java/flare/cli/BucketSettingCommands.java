@@ -2,6 +2,7 @@ package flare.cli;
 
 import flare.admin.declare.BucketSetting;
 import flare.admin.declare.DocumentFile;
+import flare.admin.declare.StoredSetting;
 import flare.admin.json.BucketSettings;
 import flare.admin.json.EventStatus;
 import flare.cli.common.AdminConnection;
@@ -19,12 +20,14 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
@@ -104,6 +107,9 @@ final class BucketSettingCommands {
         @Parameters(index = "2", paramLabel = "VALUE", description = "New value; see below.")
         private String value;
 
+        @Option(names = "--weaken", description = "Replace the setting even if the new value protects less.")
+        private boolean weaken;
+
         @Spec
         void setSpec(CommandSpec itself) {
             spec = itself;
@@ -114,15 +120,45 @@ final class BucketSettingCommands {
         public void run() {
             BucketSetting changed = find(spec, setting);
             String path = PATH + Text.encoded(bucket) + "&setting=" + changed.cliName();
-            boolean removes = changed.isRemovedBy(value);
-            AdminConnection.Body body = removes
-                    ? AdminConnection.Body.EMPTY
-                    : new AdminConnection.Body(document(changed).getBytes(StandardCharsets.UTF_8));
+            Optional<String> document = newDocument(changed);
+            AdminConnection.Body body = document.map(
+                            text -> new AdminConnection.Body(text.getBytes(StandardCharsets.UTF_8)))
+                    .orElse(AdminConnection.Body.EMPTY);
             Map<String, Long> backlogs = changed == BucketSetting.NOTIFICATIONS ? readEventBacklogs() : Map.of();
-            server.request(removes ? "DELETE" : "PUT", path, body, BucketSettings.class, BucketSettingCommands::print);
+            server.request(
+                    document.isEmpty() ? "DELETE" : "PUT",
+                    path,
+                    body,
+                    BucketSettings.class,
+                    BucketSettingCommands::print);
             if (backlogs.values().stream().anyMatch(backlog -> backlog > 0)) {
                 reportDiscardedEvents(backlogs);
             }
+        }
+
+        /** Returns the document to store, or empty to remove the setting. */
+        private Optional<String> newDocument(BucketSetting changed) {
+            if (changed.isRemovedBy(value)) {
+                return changed == BucketSetting.OBJECT_LOCK ? Optional.of(changed.document("on")) : Optional.empty();
+            }
+            String wanted = document(changed);
+            Optional<StoredSetting> stored =
+                    weaken || !StoredSetting.PROTECTIONS.contains(changed) ? Optional.empty() : readStored(changed);
+            if (stored.isPresent() && stored.get().isWeakenedBy(wanted)) {
+                throw new CommandFailedException(
+                        ExitCode.FAILURE,
+                        "Bucket " + bucket + " has " + changed.cliName() + " "
+                                + changed.summarize(stored.get().document()) + ", and " + value
+                                + " protects less. To replace it anyway, add --weaken.");
+            }
+            return Optional.of(stored.map(current -> current.merge(wanted)).orElse(wanted));
+        }
+
+        private Optional<StoredSetting> readStored(BucketSetting changed) {
+            Map<String, String> documents = server.fetch(PATH + Text.encoded(bucket), BucketSettings.class)
+                    .documents();
+            return Optional.ofNullable(documents.get(changed.cliName()))
+                    .map(document -> new StoredSetting(changed, document));
         }
 
         /** Returns the backlog of each target that the bucket's notification rules use. */

@@ -14,6 +14,9 @@ class Encryption extends Panel {
   /** The suggestions for the key's name, which only administrators can list. @type {{ name: string }[]} */
   keys = [];
 
+  /** True if the bucket blocks SSE-C. Saving another algorithm or key keeps the block. */
+  blocksCustomerKeys = false;
+
   async read() {
     const [response, listed] = await Promise.all([
       or(s3('GET', this.bucket, '', { query: { encryption: '' } }), null),
@@ -21,6 +24,7 @@ class Encryption extends Panel {
     ]);
     this.keys = listed?.keys ?? [];
     const field = (/** @type {string} */ name) => response?.xml?.getElementsByTagName(name)[0]?.textContent ?? '';
+    this.blocksCustomerKeys = field('EncryptionType') === 'SSE-C';
     return { algorithm: field('SSEAlgorithm'), key: field('KMSMasterKeyID') };
   }
 
@@ -32,11 +36,12 @@ class Encryption extends Panel {
     }
     const id = algorithm === 'aws:kms' ? `<KMSMasterKeyID>${escaped(key)}</KMSMasterKeyID>` : '';
     const rule = `<ApplyServerSideEncryptionByDefault><SSEAlgorithm>${algorithm}</SSEAlgorithm>${id}</ApplyServerSideEncryptionByDefault>`;
+    const block = this.blocksCustomerKeys ? '<BlockedEncryptionTypes><EncryptionType>SSE-C</EncryptionType></BlockedEncryptionTypes>' : '';
     await putXml(
       this.bucket,
       '',
       'encryption',
-      `<ServerSideEncryptionConfiguration><Rule>${rule}</Rule></ServerSideEncryptionConfiguration>`,
+      `<ServerSideEncryptionConfiguration><Rule>${rule}${block}</Rule></ServerSideEncryptionConfiguration>`,
     );
   }
 

@@ -37,13 +37,11 @@ class QuotaPanel extends Panel {
 
   /** @param {Quota} value */
   async write({ amount, unit, objects }) {
-    const query = new URLSearchParams({ bucket: this.bucket });
-    if (amount > 0) {
-      query.set('max-bytes', String(Math.round(amount * UNITS[unit])));
-    }
-    if (objects > 0) {
-      query.set('max-objects', String(objects));
-    }
+    const query = new URLSearchParams({
+      bucket: this.bucket,
+      'max-bytes': amount > 0 ? String(Math.round(amount * UNITS[unit])) : 'none',
+      'max-objects': objects > 0 ? String(objects) : 'none',
+    });
     await admin(`buckets/quota?${query}`, { method: 'POST' });
   }
 

@@ -1,13 +1,18 @@
 package flare.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import flare.Flare;
 import flare.admin.declare.BucketSetting;
 import flare.cli.common.ExitCode;
 import flare.config.Settings;
+import flare.model.encryption.BucketEncryption;
 import flare.sync.events.send.RecordingWebhook;
 import java.io.IOException;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,6 +30,7 @@ class BucketSettingCommandsTest extends FlareCommandFixture {
 
     private static Flare flare;
     private static Path files;
+    private static int buckets;
 
     @BeforeAll
     static void start(@TempDir Path directory) throws Exception {
@@ -33,12 +39,7 @@ class BucketSettingCommandsTest extends FlareCommandFixture {
                 flare.data-dir = "%s", flare.http.port = 0, flare.admin.port = 0, flare.raft.port = 0, flare.data.port = 0
                 flare.data.nodes = 1
                 """.formatted(directory.resolve("data"))));
-        java.net.http.HttpClient.newHttpClient()
-                .send(
-                        java.net.http.HttpRequest.newBuilder(flare.objects().resolve("/photos"))
-                                .PUT(java.net.http.HttpRequest.BodyPublishers.noBody())
-                                .build(),
-                        java.net.http.HttpResponse.BodyHandlers.discarding());
+        put("/photos", "");
     }
 
     @AfterAll
@@ -91,7 +92,7 @@ class BucketSettingCommandsTest extends FlareCommandFixture {
                 "ownership | ObjectWriter | ObjectWriter",
                 "public-access-block | on | on",
                 "object-lock | governance:30d | governance:30d",
-                "object-lock | on | on",
+                "object-lock | no-default | on",
                 "encryption | on | AES256",
                 "website | on | index=index.html",
                 "website | index=/home.htm,error=/pages/404.html | index=home.htm,error=pages/404.html",
@@ -105,6 +106,72 @@ class BucketSettingCommandsTest extends FlareCommandFixture {
         assertThat(bucket("show", "photos")).isZero();
         assertThat(out.toString())
                 .containsPattern("(?m)^" + setting + " +" + java.util.regex.Pattern.quote(shown) + "$");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "object-lock | compliance:30d | on | 0 | compliance:30d",
+                "object-lock | compliance:30d | compliance:1y | 0 | compliance:1y",
+                "object-lock | compliance:30d | compliance:29d | 1 | compliance:30d",
+                "object-lock | compliance:30d | governance:1y | 1 | compliance:30d",
+                "object-lock | governance:1y | compliance:30d | 1 | governance:1y",
+                "object-lock | compliance:30d | governance:1d --weaken | 0 | governance:1d",
+                "encryption | kms:payroll | on | 0 | aws:kms with the key payroll",
+                "encryption | kms:payroll | kms | 0 | aws:kms with the key payroll",
+                "encryption | kms:payroll | on --weaken | 0 | AES256",
+                "changes | 7d | 1h | 1 | 7d"
+            })
+    void weakensAProtectionOnlyOnRequest(String setting, String first, String second, int status, String shown)
+            throws Exception {
+        String name = createBucket();
+        assertThat(bucket("set", name, "versioning", "on")).isZero();
+        assertThat(bucket("set", name, setting, first)).as("%s", err).isZero();
+
+        assertThat(bucket(("set " + name + " " + setting + " " + second).split(" ")))
+                .isEqualTo(status);
+
+        assertThat(err.toString().contains("--weaken")).isEqualTo(status != 0);
+        assertThat(bucket("show", name)).isZero();
+        assertThat(out.toString()).containsPattern("(?m)^" + setting + " +" + shown + "$");
+    }
+
+    @Test
+    void anotherKeyKeepsCustomerKeysBlocked() throws Exception {
+        String name = createBucket();
+        put(
+                "/" + name + "?encryption",
+                BucketEncryption.withCustomerKeysBlocked(BucketSetting.ENCRYPTION.document("on")));
+
+        assertThat(bucket("set", name, "encryption", "kms")).isZero();
+
+        assertThat(out.toString()).contains("aws:kms (SSE-C is blocked)");
+    }
+
+    @Test
+    void oneLimitOfAQuotaKeepsTheOther() throws Exception {
+        String name = createBucket();
+        await().until(() -> bucket("quota", name, "--max-bytes", "1KiB") == 0);
+
+        assertThat(bucket("quota", name, "--max-objects", "7")).isZero();
+        assertThat(out.toString()).contains("1.0 KiB, at most 7 objects");
+        assertThat(bucket("quota", name, "--max-bytes", "none")).isZero();
+        assertThat(out.toString()).contains("no size limit, at most 7 objects");
+    }
+
+    private static String createBucket() throws Exception {
+        String name = "bucket-" + ++buckets;
+        put("/" + name, "");
+        return name;
+    }
+
+    private static void put(String target, String body) throws Exception {
+        HttpRequest request = HttpRequest.newBuilder(flare.objects().resolve(target))
+                .PUT(HttpRequest.BodyPublishers.ofString(body))
+                .build();
+        HttpResponse<String> response = HttpClient.newHttpClient().send(request, HttpResponse.BodyHandlers.ofString());
+        assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
     }
 
     @Test

@@ -122,6 +122,12 @@ class DeclaredStateTest {
                 .contains("governance:30d", "2 rules", "cost=1,5,team=a&b", "ObjectWriter", "AES256");
         assertThat(apply(all)).startsWith("No changes");
 
+        assertThat(apply("buckets.all.object-lock = on")).startsWith("No changes");
+        assertThat(apply("buckets.all.object-lock = \"governance:1d\"")).contains("No changes", "--weaken");
+        assertThat(apply("buckets.all.object-lock = no-default")).contains("Applied 1 change");
+        assertThat(server.command("bucket", "show", "all").output()).containsPattern("object-lock +on");
+        assertThat(apply("buckets.all.object-lock = no-default")).startsWith("No changes");
+
         String less = "buckets.all { lifecycle = none, cors = none, tags = {}, quota = none, policy = none }";
         assertThat(apply(less)).contains("Applied 5 changes");
         assertThat(apply(less)).startsWith("No changes");

@@ -101,10 +101,25 @@ final class BucketPlanner {
         return changes;
     }
 
-    List<String> historyWarnings() {
-        return wanted.history()
+    /** Returns a warning for each protection that stays stronger than its declaration. */
+    List<String> protectionWarnings() {
+        List<String> warnings = new ArrayList<>(wanted.history()
                 .map(declared -> declared.warnings(name, existing.flatMap(Snapshot.Bucket::history), snapshot))
-                .orElse(List.of());
+                .orElse(List.of()));
+        BucketSetting lock = BucketSetting.OBJECT_LOCK;
+        wanted.document(lock)
+                .filter(this::weakensLock)
+                .ifPresent(document -> warnings.add("Bucket " + name + " keeps its default retention "
+                        + lock.summarize(stored(lock).orElseThrow())
+                        + ", because a declaration cannot weaken it. Run 'flare bucket set " + name + " object-lock "
+                        + lock.summarize(document) + " --weaken'"));
+        return warnings;
+    }
+
+    private boolean weakensLock(String document) {
+        return stored(BucketSetting.OBJECT_LOCK)
+                .filter(old -> new StoredSetting(BucketSetting.OBJECT_LOCK, old).isWeakenedBy(document))
+                .isPresent();
     }
 
     /** Warns if a bucket is public although its declaration suggests that it is private. */
@@ -159,12 +174,13 @@ final class BucketPlanner {
         if (setting.usesTargets()) {
             ruleCheck.requireUpdatedTargets(setting, document, cluster.listTargets());
         }
-        boolean keepsBlock = setting == BucketSetting.ENCRYPTION
-                && stored(setting)
-                        .filter(old -> BucketEncryption.blocksCustomerKeys(old.getBytes(UTF_8)))
-                        .isPresent();
-        String complete = keepsBlock ? BucketEncryption.withCustomerKeysBlocked(document) : document;
-        cluster.setDocument(name, setting, Optional.of(complete.getBytes(UTF_8)));
+        cluster.setDocument(name, setting, Optional.of(merge(setting, document).getBytes(UTF_8)));
+    }
+
+    private String merge(BucketSetting setting, String document) {
+        return stored(setting)
+                .map(old -> new StoredSetting(setting, old).merge(document))
+                .orElse(document);
     }
 
     private Optional<String> findConflict(BucketSetting setting, String document) {
@@ -197,14 +213,14 @@ final class BucketPlanner {
                     .map(RuleDocuments::parseReplication)
                     .equals(Optional.of(RuleDocuments.parseReplication(document)));
         }
-        // Every encryption configuration means "on", so only another named key replaces one.
+        // A stored configuration can have further fields, such as BucketKeyEnabled, so compare only the keys.
         if (setting == BucketSetting.ENCRYPTION) {
             return stored(setting)
-                    .filter(current ->
-                            keyName(document).isEmpty() || keyName(document).equals(keyName(current)))
+                    .filter(current -> keyName(merge(setting, document)).equals(keyName(current)))
                     .isPresent();
         }
-        return stored(setting).filter(document::equals).isPresent();
+        return (setting == BucketSetting.OBJECT_LOCK && weakensLock(document))
+                || stored(setting).filter(merge(setting, document)::equals).isPresent();
     }
 
     private static Optional<String> keyName(String encryption) {
@@ -212,12 +228,28 @@ final class BucketPlanner {
     }
 
     private void remove(BucketSetting setting) {
+        if (setting == BucketSetting.OBJECT_LOCK) {
+            removeDefaultRetention();
+            return;
+        }
         boolean isDefaultOfNewBucket =
                 existing.isEmpty() && (setting == BucketSetting.ENCRYPTION || setting == BucketSetting.OWNERSHIP);
         if (isDefaultOfNewBucket || stored(setting).isPresent()) {
             add(
                     "set " + setting.cliName() + " to none" + describeDiscardedEvents(setting),
                     cluster -> cluster.setDocument(name, setting, Optional.empty()),
+                    Optional.empty());
+        }
+    }
+
+    /** Leaves object lock on without a default retention. */
+    private void removeDefaultRetention() {
+        BucketSetting lock = BucketSetting.OBJECT_LOCK;
+        if (stored(lock).map(StoredSetting::hasRetention).orElse(true)) {
+            add(
+                    "set object-lock to " + StoredSetting.NO_DEFAULT,
+                    cluster -> cluster.setDocument(
+                            name, lock, Optional.of(lock.document("on").getBytes(UTF_8))),
                     Optional.empty());
         }
     }

@@ -48,7 +48,8 @@ record BucketReader(Values values) {
             }
         }
         for (BucketSetting setting : List.of(BucketSetting.OBJECT_LOCK, BucketSetting.REPLICATION)) {
-            if (settings.getOrDefault(setting, Optional.empty()).isPresent()) {
+            boolean isLock = setting == BucketSetting.OBJECT_LOCK && settings.containsKey(setting);
+            if (isLock || settings.getOrDefault(setting, Optional.empty()).isPresent()) {
                 requireVersioning(
                         name, setting, settings, fields.getOrDefault(BucketSetting.VERSIONING.cliName(), node));
             }

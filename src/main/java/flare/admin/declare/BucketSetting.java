@@ -19,7 +19,7 @@ public enum BucketSetting {
     VERSIONING("on or off"),
     ENCRYPTION("on, kms, kms:KEY or none"),
     LIFECYCLE("a number of days such as 30d, a FILE with rules, or none"),
-    OBJECT_LOCK("on, or a default retention: governance:30d, compliance:1y"),
+    OBJECT_LOCK("on, governance:30d, compliance:1y, or no-default"),
     POLICY("a FILE or none"),
     CORS("a FILE or none"),
     TAGS("tags such as team=red,cost=7, or none"),
@@ -87,11 +87,11 @@ public enum BucketSetting {
         };
     }
 
-    /** Returns true if the value removes the setting. Versioning and object lock cannot be removed. */
+    /** Returns true if the value removes the setting. Versioning cannot be removed, and of object lock only the default retention. */
     public boolean isRemovedBy(String value) {
-        return this != VERSIONING
-                && this != OBJECT_LOCK
-                && List.of("none", "off").contains(value);
+        return this == OBJECT_LOCK
+                ? value.equals(StoredSetting.NO_DEFAULT)
+                : this != VERSIONING && List.of("none", "off").contains(value);
     }
 
     /**
@@ -249,10 +249,14 @@ public enum BucketSetting {
                         "", "<PublicAccessBlockConfiguration>", "</PublicAccessBlockConfiguration>"));
     }
 
-    private static String summarizePublicAccess(String document) {
-        List<String> on = PUBLIC_ACCESS.stream()
+    static List<String> publicAccessRestrictions(String document) {
+        return PUBLIC_ACCESS.stream()
                 .filter(name -> elements(document, name).contains("true"))
                 .toList();
+    }
+
+    private static String summarizePublicAccess(String document) {
+        List<String> on = publicAccessRestrictions(document);
         return on.size() == PUBLIC_ACCESS.size() ? "on" : on.isEmpty() ? "off" : String.join(", ", on);
     }
 
@@ -316,7 +320,7 @@ public enum BucketSetting {
     /**
      * Returns the text of all elements with this name. A regex suffices because the server writes no comments or CDATA.
      */
-    private static List<String> elements(String document, String element) {
+    static List<String> elements(String document, String element) {
         Pattern pattern = Pattern.compile("<" + element + ">(.*?)</" + element + ">", Pattern.DOTALL);
         return pattern.matcher(document)
                 .results()

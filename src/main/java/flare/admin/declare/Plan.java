@@ -42,7 +42,7 @@ record Plan(List<Change> changes, List<String> warnings) {
             BucketPlanner planner = new BucketPlanner(bucket, declaration.users(), current, targets.result());
             changes.addAll(planner.plan());
             planner.warning().ifPresent(warnings::add);
-            warnings.addAll(planner.historyWarnings());
+            warnings.addAll(planner.protectionWarnings());
         }
         changes.addAll(targets.restrictions());
         return new Plan(changes, warnings);

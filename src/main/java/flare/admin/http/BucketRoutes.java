@@ -8,6 +8,7 @@ import flare.metadata.Query;
 import flare.model.BucketName;
 import flare.model.Quota;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.http.javadsl.model.ContentTypes;
@@ -55,13 +56,24 @@ final class BucketRoutes extends AdminRoutes {
                 page -> complete(HttpEntities.create(ContentTypes.APPLICATION_JSON, page)));
     }
 
-    /** Sets the bucket's quota, or removes it if the request specifies no limits. */
+    /** Changes the limits that the request specifies, or removes the quota if it specifies none. */
     private CompletionStage<BucketQuota> setQuota(QueryParameters query) {
-        return space.setQuota(
-                bucket(query),
-                new Quota(
-                        query.getLong("max-bytes", 1, Long.MAX_VALUE),
-                        query.getLong("max-objects", 1, Long.MAX_VALUE)));
+        BucketName bucket = bucket(query);
+        if (query.get("max-bytes").isEmpty() && query.get("max-objects").isEmpty()) {
+            return space.setQuota(bucket, Quota.NONE);
+        }
+        return space.quota(bucket)
+                .thenCompose(old -> space.setQuota(
+                        bucket,
+                        new Quota(
+                                limit(query, "max-bytes", old.maxBytes()),
+                                limit(query, "max-objects", old.maxObjects()))));
+    }
+
+    private static Optional<Long> limit(QueryParameters query, String name, Optional<Long> current) {
+        return query.get(name).equals(Optional.of("none"))
+                ? Optional.empty()
+                : query.getLong(name, 1, Long.MAX_VALUE).or(() -> current);
     }
 
     private CompletionStage<SpaceStatus> listSpace(QueryParameters query) {

@@ -1,5 +1,7 @@
 package flare.cli.migrate;
 
+import flare.admin.declare.BucketSetting;
+import flare.admin.declare.StoredSetting;
 import flare.cli.migrate.ImportReport.Kind;
 import flare.sync.client.RemoteException;
 import flare.sync.client.RemoteResponse;
@@ -9,12 +11,17 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Writes the settings of one bucket that differ from the source's. It never removes a setting.
+ * Writes the settings of one bucket that differ from the source's. It never removes or weakens a setting.
  *
  * <p>The default retention and the lifecycle rules wait for the final run. Lifecycle rules would delete versions that
  * the next run copies again.
  */
 final class SettingsCopy {
+
+    private static final Map<Setting, BucketSetting> PROTECTIONS = Map.of(
+            Setting.OBJECT_LOCK, BucketSetting.OBJECT_LOCK,
+            Setting.ENCRYPTION, BucketSetting.ENCRYPTION,
+            Setting.PUBLIC_ACCESS_BLOCK, BucketSetting.PUBLIC_ACCESS_BLOCK);
 
     private final TargetBucket target;
     private final SourceSettings source;
@@ -42,7 +49,8 @@ final class SettingsCopy {
     Optional<String> findDiffering(Setting setting) {
         String wanted = source.documents().get(setting);
         return Optional.ofNullable(current.get(setting))
-                .filter(document -> wanted == null || !setting.isSame(target.name(), document, wanted));
+                .filter(document ->
+                        wanted == null || !setting.isSame(target.name(), document, keepStronger(setting, wanted)));
     }
 
     boolean isSetInFlare(Setting setting) {
@@ -92,7 +100,22 @@ final class SettingsCopy {
                 && (lifecycle == null || write(Setting.LIFECYCLE, lifecycle, Setting.LIFECYCLE.label()));
     }
 
-    private boolean write(Setting setting, String document, String label) {
+    /** Returns the source's document, unless Flare's current one protects more. */
+    private String keepStronger(Setting setting, String document) {
+        String existing = current.get(setting);
+        BucketSetting protection = PROTECTIONS.get(setting);
+        if (existing == null || protection == null) {
+            return document;
+        }
+        StoredSetting stored = new StoredSetting(protection, existing);
+        return stored.isWeakenedBy(document) ? existing : stored.merge(document);
+    }
+
+    private boolean write(Setting setting, String sourceDocument, String label) {
+        String document = keepStronger(setting, sourceDocument);
+        if (!document.equals(sourceDocument) && !setting.isSame(target.name(), document, sourceDocument)) {
+            add(Kind.DIFFERENCE, "Flare's setting protects more than the source's, and stays: " + label);
+        }
         String existing = current.get(setting);
         if (existing != null && setting.isSame(target.name(), existing, document)) {
             return true;

@@ -34,11 +34,12 @@ public final class BucketEncryption {
                 .contains("<EncryptionType>" + CUSTOMER_KEYS + "</EncryptionType>");
     }
 
-    /** Adds the block of SSE-C to a generated document that lists no blocked types. */
+    /** Adds the block of SSE-C to a generated document. */
     public static String withCustomerKeysBlocked(String document) {
-        return document.replace(
-                "</Rule>",
-                "<BlockedEncryptionTypes><EncryptionType>" + CUSTOMER_KEYS
-                        + "</EncryptionType></BlockedEncryptionTypes></Rule>");
+        return document.replaceAll("<BlockedEncryptionTypes>.*</BlockedEncryptionTypes>", "")
+                .replace(
+                        "</Rule>",
+                        "<BlockedEncryptionTypes><EncryptionType>" + CUSTOMER_KEYS
+                                + "</EncryptionType></BlockedEncryptionTypes></Rule>");
     }
 }

@@ -2,6 +2,7 @@ package flare.cli.migrate;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import flare.admin.declare.BucketSetting;
 import flare.model.PercentCode;
 import flare.testing.FakeHttpServer.Request;
 import flare.testing.FakeHttpServer.Response;
@@ -199,6 +200,21 @@ class ImportQuirksTest {
                         : response;
         run(0, "--final");
         assertThat(get("?lifecycle")).contains("36500");
+    }
+
+    @Test
+    void keepsAStrongerProtectionOfTheDestination() {
+        source.settings.put("object-lock", Response.ok(BucketSetting.OBJECT_LOCK.document("on")));
+        source.settings.put("encryption", Response.ok(BucketSetting.ENCRYPTION.document("on")));
+        run(0);
+        flare.send("PUT", "/" + bucket + "?object-lock", BucketSetting.OBJECT_LOCK.document("governance:9d"));
+        flare.send("PUT", "/" + bucket + "?encryption", BucketSetting.ENCRYPTION.document("kms"));
+
+        String report = run(0, "--final");
+
+        assertThat(get("?object-lock")).contains("<Days>9<");
+        assertThat(get("?encryption")).contains("aws:kms");
+        assertThat(report).contains("protects more");
     }
 
     @ParameterizedTest
