@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** Compares the public API with that of the last release, commit 1c16713a. Additions are allowed. */
+/** Compares the public API with that of the last release, commit be222317. Additions are allowed. */
 class PublicApiTest {
 
     @Test
