@@ -1,6 +1,8 @@
 /** Client for the admin API of bucket history. */
 import { admin } from './api.js';
 
+/** @typedef {number | string} Point a string if it is too large for a number, so never convert it */
+
 /**
  * @typedef {object} History
  * @property {string} bucket
@@ -23,7 +25,7 @@ import { admin } from './api.js';
  * @property {string} key the common prefix if the group has several changes
  * @property {string} first
  * @property {string} last
- * @property {number} pointBefore
+ * @property {Point} pointBefore
  * @property {boolean} incomplete true if the group may continue on the next page
  */
 
@@ -31,7 +33,7 @@ import { admin } from './api.js';
 
 /**
  * @typedef {object} Preview
- * @property {number} point
+ * @property {Point} point
  * @property {boolean} recreatesBucket
  * @property {Totals} totals
  * @property {{ key: string, action: 'recover' | 'revert' | 'delete' | 'keep', size: number }[]} keys
@@ -40,7 +42,7 @@ import { admin } from './api.js';
 
 /**
  * @typedef {object} Job
- * @property {number} id also the point just before the job began
+ * @property {Point} id also the point just before the job began
  * @property {'restore' | 'fork' | 'purge'} kind
  * @property {'running' | 'canceling' | 'done' | 'canceled'} state
  * @property {string} [prefix]
@@ -54,7 +56,7 @@ import { admin } from './api.js';
  */
 
 /** @typedef {{ bucket: string, id?: number, prefix?: string, key?: string }} Scope a bucket, a prefix or a key */
-/** @typedef {{ at?: string, point?: number }} Moment empty for the present */
+/** @typedef {{ at?: string, point?: Point }} Moment empty for the present */
 /** @typedef {Record<string, string | number | boolean | undefined>} Query absent and empty values are omitted */
 
 /** @param {Query} query */

@@ -1,5 +1,7 @@
 package flare.cli;
 
+import flare.util.ExactLong;
+import com.fasterxml.jackson.databind.annotation.JsonSerialize;
 import flare.admin.json.LocatedObject;
 import flare.admin.json.LocatedObject.Piece;
 import flare.admin.json.LocatedObject.Stripe;
@@ -139,7 +141,7 @@ final class ObjectCommand extends CommandGroup {
             String bucket,
             String key,
             String version,
-            long internalVersion,
+            @JsonSerialize(using = ExactLong.class) long internalVersion,
             String etag,
             long size,
             String lastModified,

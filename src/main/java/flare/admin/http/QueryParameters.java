@@ -1,5 +1,6 @@
 package flare.admin.http;
 
+import java.math.BigInteger;
 import flare.model.Fault;
 import flare.model.FlareException;
 import java.time.format.DateTimeParseException;
@@ -53,10 +54,11 @@ record QueryParameters(Query query) {
 
     Optional<Long> getLong(String name, long min, long max) {
         return get(name).map(text -> {
-            if (!text.matches("[0-9]{1,18}") || Long.parseLong(text) < min || Long.parseLong(text) > max) {
-                throw invalid(
-                        name,
-                        "an integer " + (max == Long.MAX_VALUE ? "of at least " + min : "from " + min + " to " + max));
+            if (!text.matches("[0-9]{1,19}")
+                    || new BigInteger(text).bitLength() >= Long.SIZE
+                    || Long.parseLong(text) < min
+                    || Long.parseLong(text) > max) {
+                throw invalid(name, "an integer from " + min + " to " + max);
             }
             return Long.parseLong(text);
         });

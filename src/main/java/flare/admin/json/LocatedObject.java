@@ -1,5 +1,7 @@
 package flare.admin.json;
 
+import flare.util.ExactLong;
+import com.fasterxml.jackson.databind.annotation.JsonSerialize;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -14,7 +16,7 @@ public record LocatedObject(
         String bucket,
         String key,
         String version,
-        long internalVersion,
+        @JsonSerialize(using = ExactLong.class) long internalVersion,
         String etag,
         long size,
         String lastModified,

@@ -128,7 +128,7 @@ class ObjectRoutesTest extends AdminPortFixture {
                 "bucket=P&key=a | 400 | Invalid bucket name 'P': use 3 to 63 characters from a-z, 0-9, '.' and '-'",
                 "bucket=photos&key=a&limit=257 | 400 | Invalid limit '257'; expected an integer from 1 to 256",
                 "bucket=photos&key=a&limit=0 | 400 | Invalid limit '0'; expected an integer from 1 to 256",
-                "bucket=photos&key=a&from=x | 400 | Invalid from 'x'; expected an integer of at least 0",
+                "bucket=photos&key=a&from=x | 400 | Invalid from 'x'; expected an integer from 0 to 9223372036854775807",
                 "bucket=photos&key=a&verify=x | 400 | Invalid verify 'x'; expected true or false",
                 "bucket=photos&key=a&version=x | 400 | Invalid version id 'x'",
                 "bucket=photos&key=a&versoin=x | 400 | Unknown parameter 'versoin'; expected one of bucket, key, version, from, limit, verify",

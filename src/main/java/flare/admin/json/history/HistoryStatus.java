@@ -1,5 +1,7 @@
 package flare.admin.json.history;
 
+import flare.util.ExactLong;
+import com.fasterxml.jackson.databind.annotation.JsonSerialize;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import flare.model.ByteSize;
 import flare.model.history.BucketHistory;
@@ -21,9 +23,9 @@ public record HistoryStatus(
         long records,
         long expiredRecords,
         String oldest,
-        long oldestPoint,
+        @JsonSerialize(using = ExactLong.class) long oldestPoint,
         @Nullable String deleted,
-        @Nullable Long runningJob,
+        @JsonSerialize(using = ExactLong.class) @Nullable Long runningJob,
         @Nullable String warning) {
     private static final double WARNING_SHARE = 0.7;
 

@@ -1,5 +1,7 @@
 package flare.admin.json.history;
 
+import flare.util.ExactLong;
+import com.fasterxml.jackson.databind.annotation.JsonSerialize;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import flare.model.BucketName;
 import flare.model.history.BucketHistory;
@@ -13,12 +15,12 @@ import org.jspecify.annotations.Nullable;
 /** A restore, fork or purge. See {@link HistoryJob} for the fields. */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record JobStatus(
-        long id,
+        @JsonSerialize(using = ExactLong.class) long id,
         long historyId,
         String bucket,
         String kind,
         String state,
-        long point,
+        @JsonSerialize(using = ExactLong.class) long point,
         @Nullable String prefix,
         @Nullable String key,
         @Nullable String destination,

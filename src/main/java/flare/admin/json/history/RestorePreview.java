@@ -1,5 +1,7 @@
 package flare.admin.json.history;
 
+import flare.util.ExactLong;
+import com.fasterxml.jackson.databind.annotation.JsonSerialize;
 import flare.model.history.RestoreTotals;
 import java.util.List;
 
@@ -11,7 +13,7 @@ import java.util.List;
 public record RestorePreview(
         String bucket,
         long id,
-        long point,
+        @JsonSerialize(using = ExactLong.class) long point,
         boolean recreatesBucket,
         RestoreTotals totals,
         List<Key> keys,

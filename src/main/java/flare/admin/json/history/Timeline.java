@@ -1,5 +1,7 @@
 package flare.admin.json.history;
 
+import flare.util.ExactLong;
+import com.fasterxml.jackson.databind.annotation.JsonSerialize;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -29,6 +31,6 @@ public record Timeline(
             String key,
             String first,
             String last,
-            long pointBefore,
+            @JsonSerialize(using = ExactLong.class) long pointBefore,
             boolean incomplete) {}
 }
