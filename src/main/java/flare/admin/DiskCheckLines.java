@@ -41,30 +41,19 @@ public final class DiskCheckLines implements Iterator<DiskComparison> {
     }
 
     public static DiskComparison progress(DiskReport report) {
-        return of(report, false, null, List.of(), List.of(), List.of());
+        return of(report, false, null, List.of(), List.of());
     }
 
     public static DiskComparison finished(DiskReport report) {
-        return of(
-                report,
-                true,
-                null,
-                report.notAsked(),
-                report.first(),
-                report.damaged().stream().map(DiskCheckLines::damaged).toList());
+        return of(report, true, null, report.notAsked(), report.first());
     }
 
     private static DiskComparison failed(DiskReport report, String error) {
-        return of(report, false, error, report.notAsked(), report.first(), List.of());
+        return of(report, false, error, report.notAsked(), report.first());
     }
 
     private static DiskComparison of(
-            DiskReport report,
-            boolean finished,
-            @Nullable String error,
-            List<String> notAsked,
-            List<String> first,
-            List<DiskComparison.Damaged> damaged) {
+            DiskReport report, boolean finished, @Nullable String error, List<String> notAsked, List<String> first) {
         return new DiskComparison(
                 finished,
                 error,
@@ -82,7 +71,7 @@ public final class DiskCheckLines implements Iterator<DiskComparison> {
                 report.foreign(),
                 notAsked,
                 first,
-                damaged);
+                report.damaged().stream().map(DiskCheckLines::damaged).toList());
     }
 
     private static DiskComparison.Damaged damaged(Referent referent) {

@@ -10,6 +10,7 @@ import flare.model.BucketId;
 import flare.model.ByteSize;
 import flare.model.history.BucketHistory;
 import flare.model.text.Durations;
+import flare.model.text.Omissions;
 import flare.model.text.Plurals;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -69,7 +70,7 @@ public record HistoryUsage(List<BucketHistory> histories) {
 
     /** Explains why the space of deleted objects is still in use, with one line for each of the largest histories. */
     public List<String> pendingReasons() {
-        return totals().largest().stream()
+        Stream<String> largest = totals().largest().stream()
                 .filter(history -> history.bytes() > 0)
                 .map(history -> new ByteSize(history.bytes()).format() + " are in the history of "
                         + (history.deleted() == null ? "bucket " : "the deleted bucket ") + history.bucket()
@@ -77,17 +78,21 @@ public record HistoryUsage(List<BucketHistory> histories) {
                                 ? ", which is being removed"
                                 : " for up to " + Durations.format(Duration.ofSeconds(history.keepSeconds()))
                                         + ": to free them earlier, run 'flare history purge " + history.bucket()
-                                        + " --before TIME'"))
+                                        + " --before TIME'"));
+        long withData =
+                histories.stream().filter(history -> history.bytes() > 0).count();
+        return Stream.concat(largest, describeOthers(withData, "with data in their history").stream())
                 .toList();
     }
 
     /** @param metadataDiskFull true if the metadata disk, which holds the records and small objects, rejects new data */
     public List<String> warnings(SpaceTotals.Capacity capacity, boolean metadataDiskFull) {
-        List<String> warnings = new ArrayList<>();
-        histories.stream()
+        List<String> nearLimit = histories.stream()
                 .flatMap(history -> Stream.ofNullable(HistoryStatus.of(history).warning()))
-                .limit(MAX_LISTED)
-                .forEach(warnings::add);
+                .toList();
+        List<String> warnings = new ArrayList<>(nearLimit.subList(0, Math.min(MAX_LISTED, nearLimit.size())));
+        describeOthers(nearLimit.size(), "near or above the limit of their history")
+                .ifPresent(warnings::add);
         HistoryTotals totals = totals();
         boolean filling = capacity.freeBytes() < capacity.totalBytes() * LOW_FREE_SHARE
                 && totals.bytes() > capacity.freeBytes() * NOTICEABLE_SHARE_OF_FREE;
@@ -101,5 +106,10 @@ public record HistoryUsage(List<BucketHistory> histories) {
                     + totals.largest().get(0).bucket() + " --before TIME'");
         }
         return warnings;
+    }
+
+    private static Optional<String> describeOthers(long buckets, String state) {
+        return Omissions.describe(MAX_LISTED, buckets, "bucket")
+                .map(others -> others + " " + state + ". 'flare history status' lists all of them");
     }
 }

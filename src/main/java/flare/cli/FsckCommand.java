@@ -8,11 +8,15 @@ import flare.cli.common.CommandFailedException;
 import flare.cli.common.ExitCode;
 import flare.cli.common.ProgressLine;
 import flare.cli.common.Text;
+import flare.util.Json;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -93,11 +97,13 @@ final class FsckCommand implements Callable<Integer> {
     }
 
     private int compare() throws IOException {
-        DiskComparison result = server.show(lastLine(), DiskComparison.class, this::print);
+        DiskComparison result = server.show(readResult(), DiskComparison.class, this::print);
         return result.coversAll() && !result.findsDamage() ? 0 : ExitCode.FAILURE;
     }
 
-    private byte[] lastLine() throws IOException {
+    /** Returns the last line of the response, with the damaged objects of all lines. */
+    private byte[] readResult() throws IOException {
+        Set<Damaged> damaged = new LinkedHashSet<>();
         PrintWriter terminal = spec.commandLine().getErr();
         try (BufferedReader lines = new BufferedReader(new InputStreamReader(
                         server.stream("POST", repair ? DISKS + "/repair" : DISKS), StandardCharsets.UTF_8));
@@ -106,15 +112,17 @@ final class FsckCommand implements Callable<Integer> {
             for (String line = next(lines); line != null; line = next(lines)) {
                 byte[] json = line.getBytes(StandardCharsets.UTF_8);
                 DiskComparison soFar = server.read(json, DiskComparison.class);
+                damaged.addAll(soFar.damaged());
                 if (soFar.error() != null) {
-                    server.show(json, DiskComparison.class, FsckCommand::printFound);
+                    server.show(
+                            Json.with(json, Map.of("damaged", damaged)), DiskComparison.class, FsckCommand::printFound);
                     throw new CommandFailedException(
                             ExitCode.FAILURE,
                             "The comparison failed after " + Text.count(soFar.chunks(), "chunk") + ": "
                                     + soFar.error());
                 }
                 if (soFar.finished()) {
-                    return json;
+                    return Json.with(json, Map.of("damaged", damaged));
                 }
                 progress.show(
                         soFar.chunks(),
@@ -137,7 +145,7 @@ final class FsckCommand implements Callable<Integer> {
     }
 
     private static void printFound(DiskComparison result, PrintWriter out) {
-        result.damaged().forEach(damaged -> out.println("damaged: " + name(damaged)));
+        result.damaged().forEach(damaged -> out.println("damaged: " + Text.printable(name(damaged))));
         result.first().forEach(out::println);
         result.notAsked().forEach(reason -> out.println("incomplete: " + reason));
     }
@@ -146,6 +154,10 @@ final class FsckCommand implements Callable<Integer> {
         printFound(result, out);
         out.println("Checked " + Text.count(result.chunks(), "chunk") + ": " + Text.count(result.copies(), "copy")
                 + " recorded, " + Text.count(result.onDisks(), "copy") + " found on disk");
+        if (!result.damaged().isEmpty()) {
+            out.println(
+                    "Damaged objects, versions and parts: " + result.damaged().size());
+        }
         out.println("Missing copies: " + result.missing() + ", lost stripes or chunks: " + result.lost()
                 + (result.doubtful() > 0 ? ", possibly lost: " + result.doubtful() : ""));
         if (!result.notAsked().isEmpty()) {

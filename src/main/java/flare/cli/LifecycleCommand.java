@@ -4,6 +4,7 @@ import flare.admin.json.LifecycleStatus;
 import flare.cli.common.AdminConnection;
 import flare.cli.common.CommandGroup;
 import flare.cli.common.Text;
+import flare.model.text.Omissions;
 import java.io.PrintWriter;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -56,7 +57,10 @@ final class LifecycleCommand extends CommandGroup {
                     default -> "expiring";
                 });
         out.println("buckets   " + status.buckets() + " with rules"
-                + (status.waiting().isEmpty() ? "" : "; pending: " + String.join(", ", status.waiting())));
+                + (status.waiting().isEmpty() ? "" : "; pending: " + String.join(", ", status.waiting()))
+                + Omissions.describe(status.waiting().size(), status.waitingBuckets(), "bucket")
+                        .map(others -> " " + others)
+                        .orElse(""));
         LifecycleStatus.Pass last = status.last();
         if (last != null) {
             out.println("last run  ended " + last.ended() + ", expired " + Text.count(last.objects(), "object") + ", "

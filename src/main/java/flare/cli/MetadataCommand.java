@@ -17,6 +17,7 @@ import flare.metadata.backup.BackupReport;
 import flare.metadata.peer.MetadataImport;
 import flare.metadata.peer.OfflineExport;
 import flare.metadata.peer.StoppedDisks;
+import flare.model.text.Omissions;
 import flare.util.io.IoReason;
 import java.io.FileDescriptor;
 import java.io.FileInputStream;
@@ -296,6 +297,8 @@ final class MetadataCommand extends CommandGroup {
             MetadataImport.Repaired repaired = imported.repaired();
             if (repaired != null) {
                 repaired.first().forEach(problem -> out.println("unfixed   " + problem));
+                Omissions.describe(repaired.first().size(), repaired.left(), "problem")
+                        .ifPresent(others -> out.println("unfixed   " + others));
                 out.println("repair    " + Text.count(repaired.problems(), "problem") + " found, " + repaired.left()
                         + " left");
             }

@@ -1,6 +1,5 @@
 package flare.cli;
 
-import flare.util.ExactLong;
 import com.fasterxml.jackson.databind.annotation.JsonSerialize;
 import flare.admin.json.LocatedObject;
 import flare.admin.json.LocatedObject.Piece;
@@ -10,6 +9,7 @@ import flare.cli.common.CommandFailedException;
 import flare.cli.common.CommandGroup;
 import flare.cli.common.ExitCode;
 import flare.cli.common.Text;
+import flare.util.ExactLong;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.Iterator;

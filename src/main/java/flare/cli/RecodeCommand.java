@@ -6,6 +6,7 @@ import flare.cli.common.CommandGroup;
 import flare.cli.common.ExitCode;
 import flare.cli.common.ProgressPoller;
 import flare.cli.common.Text;
+import flare.metadata.RecodeProgress;
 import java.io.PrintWriter;
 import java.util.Optional;
 import picocli.CommandLine.Command;
@@ -83,7 +84,11 @@ final class RecodeCommand extends CommandGroup {
         out.println("Recode: " + progress(status));
         if (status.skippedBlobs() > 0) {
             out.println("Skipped " + Text.count(status.skippedBlobs(), "blob")
-                    + " that could not be rewritten. The leader's log has the reasons. Affected:");
+                    + " that could not be rewritten. The leader's log has the reasons."
+                    + (status.skipped().size() < RecodeProgress.MAX_NAMES
+                                    && status.skipped().size() >= status.skippedBlobs()
+                            ? " Affected:"
+                            : " Some of the affected data:"));
             status.skipped().forEach(name -> out.println("  " + name));
         }
         if (status.advice() != null) {

@@ -162,6 +162,7 @@ record RepairAdmin(Repair repair, ActorSystem<?> system) implements BackgroundWo
                 report.state().name().toLowerCase(Locale.ROOT),
                 report.buckets(),
                 report.waiting(),
+                report.waitingBuckets(),
                 report.midnight().toString(),
                 report.last()
                         .map(pass -> new LifecycleStatus.Pass(

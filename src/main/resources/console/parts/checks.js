@@ -56,7 +56,7 @@ class Checks extends Part {
       description:
         found.problems === 0
           ? note(`${count(found.rows, 'row')} checked. No problems found.`, 'good')
-          : note(`${count(found.problems, 'problem')} found.`, 'bad'),
+          : note(`${count(found.problems, 'problem')} found.${found.problems > found.first.length ? ` The first ${number(found.first.length)} are shown.` : ''}`, 'bad'),
       more: found.first.map((/** @type {string} */ description) => html`<li>${sentence(description)}</li>`),
     };
   }
@@ -70,7 +70,8 @@ class Checks extends Part {
       this.result = {
         description: html`<p role="status">${number(line.chunks)} of ${count(line.ofChunks, 'chunk')} compared.</p>
           ${line.finished ? nothing : bar(line.chunks, line.ofChunks, 'Compared')}
-          ${line.finished && bad === 0 ? note('All copies are present.', 'good') : nothing}
+          ${line.finished && bad === 0 && line.notAsked.length === 0 ? note('All copies are present.', 'good') : nothing}
+          ${line.notAsked.length > 0 ? note('The check is incomplete.', 'warn') : nothing}
           ${bad > 0 ? note(`${count(line.missing, 'copy', 'copies')} missing, ${count(line.lost, 'chunk')} lost, ${count(line.foreign, 'copy', 'copies')} from another cluster.`, 'bad') : nothing}`,
         more: [...line.notAsked, ...line.first].map((description) => html`<li>${sentence(description)}</li>`),
       };

@@ -84,6 +84,7 @@ class Versions extends Part {
         <thead><tr><th>Last modified</th><th class="number">Size</th><th><span class="sr-only">Actions</span></th></tr></thead>
         <tbody>${keyedList(this.versions, ['id'], (each) => this.row(each))}</tbody>
       </table>
+      ${this.versions.length === MAX_SHOWN ? html`<p class="pager">Newest first. At most ${MAX_SHOWN} versions are shown.</p>` : nothing}
     </section>`;
   }
 

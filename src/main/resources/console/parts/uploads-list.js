@@ -59,7 +59,8 @@ class UploadsList extends Part {
       return nothing;
     }
     const shown = uploads.open > 0 ? ORDER : ORDER.filter((state) => state !== 'done');
-    const rows = shown.flatMap((state) => all.filter((each) => each.state === state)).slice(0, MAX_ROWS);
+    const listed = shown.flatMap((state) => all.filter((each) => each.state === state));
+    const rows = listed.slice(0, MAX_ROWS);
     const exist = all.filter((each) => each.state === 'exists');
     return html`<section class="card uploads" aria-label="Uploads">
       <header>
@@ -75,7 +76,8 @@ class UploadsList extends Part {
           ? nothing
           : html`${exist.length > 1 ? this.decide(exist) : nothing}
               <ul>${keyedList(this.lost, ['bucket', 'key'], (each) => this.missing(each))}
-                ${keyedList(rows, ['bucket', 'key'], (each) => this.row(each))}</ul>`
+                ${keyedList(rows, ['bucket', 'key'], (each) => this.row(each))}</ul>
+              ${listed.length > rows.length ? html`<p class="pager">And ${number(listed.length - rows.length)} more.</p>` : nothing}`
       }
     </section>`;
   }

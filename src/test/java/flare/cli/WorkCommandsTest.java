@@ -113,12 +113,16 @@ class WorkCommandsTest extends FlareCommandFixture {
                 .contains("buckets   3 with rules; pending: photos, logs")
                 .contains("last run  ended 2026-01-01T00:05:00Z, expired 5 objects, 4 noncurrent versions,"
                         + " 3 delete markers, 2 uploads");
+        response = response.replace("\"midnight", "\"waitingBuckets\":3,\"midnight");
+        assertThat(run("lifecycle", "status")).isZero();
+        assertThat(out.toString()).contains("pending: photos, logs ... and 1 more bucket");
         response = response.replace("expiring", "paused").replaceFirst(",\"last\".*", "}");
         assertThat(run("lifecycle", "pause")).isZero();
         assertThat(out.toString()).contains("PAUSED until 'flare lifecycle resume'");
         assertThat(run("lifecycle", "resume")).isZero();
         assertThat(requests)
                 .containsExactly(
+                        "GET /admin/lifecycle null",
                         "GET /admin/lifecycle null",
                         "POST /admin/lifecycle/pause null",
                         "POST /admin/lifecycle/resume null");
@@ -226,6 +230,10 @@ class WorkCommandsTest extends FlareCommandFixture {
                 .contains(
                         "lost stripes or chunks: 0\nThe check is incomplete: copies on nodes that could not be checked")
                 .contains("Do not delete the damaged objects");
+
+        response = begun.replace("cat", "dog") + line.formatted("true", "null", 1, "");
+        assertThat(run("fsck", "--disks")).isEqualTo(1);
+        assertThat(out.toString()).contains("damaged: photos/dog", "Damaged objects, versions and parts: 2");
 
         response = begun + line.formatted("false", "\"no leader\"", 0, "");
         assertThat(run("fsck", "--disks")).isEqualTo(1);

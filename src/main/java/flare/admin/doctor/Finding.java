@@ -1,5 +1,8 @@
 package flare.admin.doctor;
 
+import flare.model.text.Omissions;
+import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,6 +19,21 @@ public record Finding(
         Severity severity,
         String value,
         @Nullable String wayOut) {
+
+    private static final int MAX_LISTED = 20;
+
+    /** Shortens the warnings of a check that can have one for each user or bucket, and reports how many are left out. */
+    static List<Finding> limit(List<Finding> warnings) {
+        return Stream.concat(
+                        warnings.stream().limit(MAX_LISTED),
+                        Omissions.describe(MAX_LISTED, warnings.size(), "finding").stream()
+                                .map(omitted -> warn(
+                                        warnings.get(0).check(),
+                                        "others",
+                                        omitted,
+                                        "Fix the listed findings, and run 'flare doctor' again")))
+                .toList();
+    }
 
     static Finding ok(String check, String subject, String value) {
         return new Finding(check, subject, Severity.OK, value, null);

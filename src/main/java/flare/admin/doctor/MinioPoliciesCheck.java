@@ -17,7 +17,6 @@ import java.util.concurrent.CompletionStage;
 public final class MinioPoliciesCheck implements Check {
 
     private static final int PAGE_SIZE = 100;
-    private static final int MAX_FINDINGS = 20;
 
     /** Each limit needs a separate read of the metadata. */
     private static final int MAX_KEYS = 1_000;
@@ -92,11 +91,9 @@ public final class MinioPoliciesCheck implements Check {
         }
 
         private void check(String subject, Document json, String remedy) {
-            if (findings.size() < MAX_FINDINGS) {
-                Policy.ofUser(json.bytes()).gaps().stream()
-                        .findFirst()
-                        .ifPresent(gap -> findings.add(Finding.warn(name(), subject, gap, remedy)));
-            }
+            Policy.ofUser(json.bytes()).gaps().stream()
+                    .findFirst()
+                    .ifPresent(gap -> findings.add(Finding.warn(name(), subject, gap, remedy)));
         }
 
         List<Finding> result() {
@@ -105,7 +102,7 @@ public final class MinioPoliciesCheck implements Check {
                     : "";
             return findings.isEmpty()
                     ? List.of(Finding.ok(name(), "cluster", "found no Deny that covers less than in MinIO" + unchecked))
-                    : findings;
+                    : Finding.limit(findings);
         }
     }
 }

@@ -23,7 +23,6 @@ import java.util.stream.Collectors;
 public final class ProviderMappingCheck implements Check {
 
     private static final int PAGE_SIZE = 100;
-    private static final int MAX_RULE_FINDINGS = 20;
 
     private final OidcSettings settings;
     private final UserService users;
@@ -48,7 +47,7 @@ public final class ProviderMappingCheck implements Check {
                     findings.add(checkGroups(name, provider, existing));
                 }
             });
-            findings.addAll(ofRules.values());
+            findings.addAll(Finding.limit(List.copyOf(ofRules.values())));
             return findings;
         });
     }
@@ -75,10 +74,7 @@ public final class ProviderMappingCheck implements Check {
         return users.list(after, PAGE_SIZE).thenCompose(page -> {
             for (UserInfo user : page.users()) {
                 for (TrustRule rule : user.trustRules()) {
-                    if (found.size() < MAX_RULE_FINDINGS) {
-                        checkRule(user.name(), rule)
-                                .ifPresent(finding -> found.putIfAbsent(finding.subject(), finding));
-                    }
+                    checkRule(user.name(), rule).ifPresent(finding -> found.putIfAbsent(finding.subject(), finding));
                 }
             }
             return page.next().isEmpty()

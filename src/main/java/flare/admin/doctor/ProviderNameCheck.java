@@ -15,7 +15,6 @@ public final class ProviderNameCheck implements Check {
 
     private static final String NAME = "user names";
     private static final int PAGE_SIZE = 100;
-    private static final int MAX_FINDINGS = 20;
 
     private final OidcSettings settings;
     private final UserService users;
@@ -52,7 +51,7 @@ public final class ProviderNameCheck implements Check {
 
     @Override
     public CompletionStage<List<Finding>> run() {
-        return scan("", new ArrayList<>());
+        return scan("", new ArrayList<>()).thenApply(Finding::limit);
     }
 
     private CompletionStage<List<Finding>> scan(String after, List<Finding> found) {
@@ -60,7 +59,6 @@ public final class ProviderNameCheck implements Check {
             page.users().stream()
                     .filter(ProviderNameCheck::isLocalWithoutCredentials)
                     .flatMap(user -> describe(user.name(), settings).stream())
-                    .limit(MAX_FINDINGS - found.size())
                     .forEach(found::add);
             return page.next().isEmpty()
                     ? CompletableFuture.completedStage(found)

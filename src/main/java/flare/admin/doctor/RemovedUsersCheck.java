@@ -20,7 +20,6 @@ import java.util.stream.Stream;
 public final class RemovedUsersCheck implements Check {
 
     private static final int PAGE_SIZE = 100;
-    private static final int MAX_FINDINGS = 20;
 
     private final Metadata metadata;
     private final Set<String> providers;
@@ -37,7 +36,7 @@ public final class RemovedUsersCheck implements Check {
 
     @Override
     public CompletionStage<List<Finding>> run() {
-        return scan("", List.of());
+        return scan("", List.of()).thenApply(Finding::limit);
     }
 
     private CompletionStage<List<Finding>> scan(String after, List<Finding> earlier) {
@@ -48,7 +47,6 @@ public final class RemovedUsersCheck implements Check {
                         all = all.thenCombine(
                                 check(bucket.name()),
                                 (found, next) -> Stream.concat(found.stream(), next.stream())
-                                        .limit(MAX_FINDINGS)
                                         .toList());
                     }
                     return page.next().isEmpty()

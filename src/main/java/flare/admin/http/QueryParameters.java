@@ -1,8 +1,8 @@
 package flare.admin.http;
 
-import java.math.BigInteger;
 import flare.model.Fault;
 import flare.model.FlareException;
+import java.math.BigInteger;
 import java.time.format.DateTimeParseException;
 import java.util.List;
 import java.util.Map;

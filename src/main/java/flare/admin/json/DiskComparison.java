@@ -4,8 +4,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One line of the response to {@code POST /admin/fsck/disks}: the progress so far or, on the last line, the result. The
- * three lists are filled only on the last line.
+ * One line of the response to {@code POST /admin/fsck/disks}: the progress so far or, on the last line, the result. Only the
+ * last line has {@code notAsked} and {@code first}.
  *
  * @param finished whether the comparison has completed
  * @param error the reason why the comparison stopped early, or null
@@ -22,8 +22,9 @@ import org.jspecify.annotations.Nullable;
  * @param unlocated the copies of live chunks that were found on a node not listed in the chunk's record
  * @param foreign the copies on disks whose session id is unknown to this cluster
  * @param notAsked the nodes that were not fully checked, each with the reason
- * @param first descriptions of the first findings
- * @param damaged a sample of the object versions and parts that are affected by lost chunks
+ * @param first descriptions of the first findings, followed by the number of the others
+ * @param damaged the object versions and parts that are affected by lost chunks. If there are very many, they are spread over
+ *     several lines, and an object can be repeated.
  */
 public record DiskComparison(
         boolean finished,

@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
  *     restored from a backup, so nothing is deleted until repair and the orphan sweep are resumed.
  * @param buckets the number of buckets with lifecycle rules
  * @param waiting some of the buckets whose rules have not been applied yet
+ * @param waitingBuckets the number of all such buckets
  * @param midnight the next midnight, when the rules are applied again
  * @param last the last completed pass, or null
  */
@@ -17,6 +18,7 @@ public record LifecycleStatus(
         String state,
         long buckets,
         List<String> waiting,
+        long waitingBuckets,
         String midnight,
         @Nullable Pass last) {
 

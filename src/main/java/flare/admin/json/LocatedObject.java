@@ -1,7 +1,7 @@
 package flare.admin.json;
 
-import flare.util.ExactLong;
 import com.fasterxml.jackson.databind.annotation.JsonSerialize;
+import flare.util.ExactLong;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -72,14 +72,14 @@ public final class Lifecycle {
             page.buckets().stream()
                     .filter(bucket -> bucket.rules() != 0
                             && bucket.processedUntil().map(midnight::isAfter).orElse(true))
-                    .limit(MAX_REPORTED_BUCKETS - waiting.size())
                     .forEach(bucket -> waiting.add(bucket.name().value()));
             return page.next().isPresent()
                     ? count(flags, page.next(), before + withRules, waiting)
                     : CompletableFuture.completedFuture(new LifecycleReport(
                             state(flags, waiting),
                             before + withRules,
-                            waiting,
+                            waiting.subList(0, Math.min(MAX_REPORTED_BUCKETS, waiting.size())),
+                            waiting.size(),
                             days.after(page.now(), 0),
                             LifecycleReport.Pass.of(flags.own.cursor())));
         });

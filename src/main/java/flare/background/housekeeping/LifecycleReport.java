@@ -13,9 +13,11 @@ import java.util.TreeMap;
  *
  * @param buckets number of buckets that have rules
  * @param waiting a sample of the buckets that have not been processed since midnight or since their rules changed
+ * @param waitingBuckets the number of all such buckets
  * @param midnight the next midnight
  */
-public record LifecycleReport(State state, long buckets, List<String> waiting, Instant midnight, Optional<Pass> last) {
+public record LifecycleReport(
+        State state, long buckets, List<String> waiting, long waitingBuckets, Instant midnight, Optional<Pass> last) {
 
     public enum State {
         /** Some buckets have rules that still need to be applied. */

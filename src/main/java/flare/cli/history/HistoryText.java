@@ -9,6 +9,7 @@ import flare.admin.json.history.Timeline;
 import flare.cli.common.Text;
 import flare.model.history.RestoreTotals;
 import flare.model.text.Durations;
+import flare.model.text.Omissions;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.time.Instant;
@@ -181,6 +182,9 @@ final class HistoryText {
                 .forEach(problem ->
                         out.println("Not restored: " + Text.printable(problem.key() + ": " + problem.reason())));
         RestoreTotals totals = job.totals();
+        Omissions.describe(job.problems().size(), totals.skipped() + totals.rejected(), "key")
+                .ifPresent(others ->
+                        out.println("Not restored: " + others + ". A dry run lists the keys that still differ."));
         printKeptHint(totals, out);
         if (totals.rejected() > 0 && totals.deleted() > 0) {
             out.println("The restore has also deleted objects, so the rejected keys may fit now. Run it again.");

@@ -7,6 +7,7 @@ import flare.cli.common.CommandFailedException;
 import flare.cli.common.ExitCode;
 import flare.cli.common.ProgressLine;
 import flare.cli.common.Text;
+import flare.model.text.Omissions;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -87,6 +88,11 @@ record ComparisonRunner(AdminConnection server, PrintWriter terminal, boolean co
                 .forEach(each -> out.println(Text.printable("  " + each.kind() + ": " + each.key()
                         + (result.allVersions() ? " (version " + each.versionId() + ")" : "") + ": "
                         + each.message())));
+        Omissions.describe(
+                        result.differences().size(),
+                        result.missing() + result.different() + result.extra(),
+                        "difference")
+                .ifPresent(others -> out.println("  " + others));
         if (result.queued() > 0) {
             out.println("  Not sent yet: " + Text.count(result.queued(), "version") + ". " + adviseForUnsent(entry)
                     + ", and verify again.");

@@ -2,6 +2,7 @@ package flare.cli.replication;
 
 import flare.admin.json.ReplicationReport;
 import flare.cli.common.Text;
+import flare.model.text.Omissions;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
@@ -67,6 +68,8 @@ final class StatusPrinter {
         entry.failures()
                 .forEach(failed -> lines.add(
                         "Failed: " + failed.key() + " (version " + failed.versionId() + "): " + failed.reason()));
+        Omissions.describe(entry.failures().size(), entry.failedVersions(), "failed version")
+                .ifPresent(lines::add);
         if (entry.failedVersions() > 0) {
             lines.add("Failed versions are retried at least hourly. To retry now, run 'flare replication resync "
                     + entry.bucket() + "'.");

@@ -115,6 +115,7 @@ final class IdleWork implements BackgroundWork {
                 state,
                 3,
                 List.of("photos"),
+                1,
                 "2026-01-02T00:00:00Z",
                 new LifecycleStatus.Pass("2026-01-01T00:05:00Z", 5, 4, 3, 2)));
     }

@@ -1,11 +1,11 @@
 package flare.admin.json.history;
 
-import flare.util.ExactLong;
-import com.fasterxml.jackson.databind.annotation.JsonSerialize;
 import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.databind.annotation.JsonSerialize;
 import flare.model.ByteSize;
 import flare.model.history.BucketHistory;
 import flare.model.history.HistoryJob;
+import flare.util.ExactLong;
 import org.jspecify.annotations.Nullable;
 
 /**

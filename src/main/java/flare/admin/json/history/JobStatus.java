@@ -1,13 +1,13 @@
 package flare.admin.json.history;
 
-import flare.util.ExactLong;
-import com.fasterxml.jackson.databind.annotation.JsonSerialize;
 import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.databind.annotation.JsonSerialize;
 import flare.model.BucketName;
 import flare.model.history.BucketHistory;
 import flare.model.history.HistoryJob;
 import flare.model.history.KeySelection;
 import flare.model.history.RestoreTotals;
+import flare.util.ExactLong;
 import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

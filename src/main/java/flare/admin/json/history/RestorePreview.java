@@ -1,8 +1,8 @@
 package flare.admin.json.history;
 
-import flare.util.ExactLong;
 import com.fasterxml.jackson.databind.annotation.JsonSerialize;
 import flare.model.history.RestoreTotals;
+import flare.util.ExactLong;
 import java.util.List;
 
 /**

@@ -1,8 +1,8 @@
 package flare.admin.json.history;
 
-import flare.util.ExactLong;
-import com.fasterxml.jackson.databind.annotation.JsonSerialize;
 import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.databind.annotation.JsonSerialize;
+import flare.util.ExactLong;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

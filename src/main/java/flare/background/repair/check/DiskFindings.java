@@ -3,11 +3,13 @@ package flare.background.repair.check;
 import flare.model.ChunkId;
 import flare.model.NodeId;
 import flare.model.layout.Stripe;
+import flare.model.text.Omissions;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /** Judges the chunks and stripes that {@link DiskFsck} has compared. {@link DiskReport} explains the totals. */
 final class DiskFindings {
@@ -20,7 +22,8 @@ final class DiskFindings {
     long missing;
     long lost;
     long doubtful;
-    final List<String> first = new ArrayList<>();
+    private final List<String> first = new ArrayList<>();
+    private long total;
     final LostChunks lostChunks = new LostChunks();
     /** The stripes on the current page that were reported as lost. */
     private final Set<ChunkId> lostStripes = new HashSet<>();
@@ -85,8 +88,13 @@ final class DiskFindings {
     }
 
     void add(String finding) {
-        if (first.size() < MAX_FINDINGS) {
+        if (++total <= MAX_FINDINGS) {
             first.add(finding);
         }
+    }
+
+    List<String> describe() {
+        return Stream.concat(first.stream(), Omissions.describe(first.size(), total, "chunk finding").stream())
+                .toList();
     }
 }

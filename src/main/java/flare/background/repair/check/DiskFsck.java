@@ -6,6 +6,7 @@ import flare.background.worker.BlockingMetadata;
 import flare.data.DataNodes;
 import flare.metadata.CopyStatus;
 import flare.metadata.Query;
+import flare.metadata.Referent;
 import flare.model.ChunkId;
 import flare.model.Fault;
 import flare.model.FlareException;
@@ -58,7 +59,7 @@ public final class DiskFsck {
     private Optional<ChunkId> after = Optional.empty();
     private boolean begun;
     private boolean compared;
-    private boolean ended;
+    private List<Referent> damaged = List.of();
 
     private long ofChunks;
     private long onDisks;
@@ -88,22 +89,23 @@ public final class DiskFsck {
     }
 
     /**
-     * Checks the next page of chunks. After the last page, one more step finds the objects that use lost chunks. This
-     * method blocks, and throws UNAVAILABLE after a long metadata outage.
+     * Checks the next page of chunks, or finds the objects that use a batch of lost chunks. This method blocks, and throws
+     * UNAVAILABLE after a long metadata outage.
      *
-     * @return false if the check had already finished
+     * @return false if the check has finished
      */
     public boolean step() {
-        if (ended) {
-            return false;
-        }
+        LostChunks lost = findings.lostChunks;
+        damaged = List.of();
         if (!begun) {
             begin();
-        } else if (!compared) {
+        } else if (!compared && !lost.isFull()) {
             comparePage();
         } else {
-            findings.lostChunks.findReferents(metadata, referents);
-            ended = true;
+            if (!lost.isEmpty()) {
+                damaged = lost.findNextReferents(metadata, referents);
+            }
+            return !compared || !lost.isEmpty();
         }
         return true;
     }
@@ -123,8 +125,8 @@ public final class DiskFsck {
                 unlocated,
                 foreign,
                 notAsked(),
-                findings.first,
-                findings.lostChunks.referents());
+                findings.describe(),
+                damaged);
     }
 
     private List<String> notAsked() {

@@ -21,8 +21,8 @@ import java.util.List;
  * @param unlocated copies of live chunks on nodes that the chunk's record does not list
  * @param foreign copies from unknown sessions
  * @param notAsked the parts of the check that could not be completed, with the reasons
- * @param first descriptions of the first findings
- * @param damaged objects and parts with data in lost chunks; filled in by the last step
+ * @param first descriptions of the first findings, followed by the number of the others
+ * @param damaged objects and parts with data in lost chunks that the latest step has found
  */
 public record DiskReport(
         long chunks,

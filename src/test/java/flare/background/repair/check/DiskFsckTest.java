@@ -2,16 +2,22 @@ package flare.background.repair.check;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import flare.admin.DiskCheckLines;
+import flare.admin.json.DiskComparison;
 import flare.background.repair.MemoryNode;
 import flare.background.repair.World;
 import flare.metadata.Command;
+import flare.metadata.Referent;
 import flare.model.BlobId;
+import flare.model.BucketName;
 import flare.model.ChunkId;
 import flare.model.Fault;
 import flare.model.FlareException;
 import flare.model.NodeId;
 import flare.model.NodeState;
+import flare.model.ObjectKey;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.SplittableRandom;
@@ -120,6 +126,42 @@ class DiskFsckTest {
         assertThat(report.lost()).isEqualTo(1);
         assertThat(report.notAsked())
                 .containsExactly("cannot determine which objects use the lost chunks: a check is already running");
+    }
+
+    @Test
+    void looksUpFewerChunksAtATimeIfTooManyObjectsUseThem() {
+        BlobId blob = world.put("a", 5, 1, 1);
+        world.node(1).copies.clear();
+        world.referents = (chunks, limit) -> CompletableFuture.completedStage(
+                chunks.size() > 2
+                        ? Collections.nCopies(limit, userOf(new ChunkId(blob, 0)))
+                        : chunks.stream().map(DiskFsckTest::userOf).toList());
+        DiskCheckLines lines = new DiskCheckLines(world.diskCheck(BATCH));
+        List<DiskComparison> all = new ArrayList<>();
+
+        lines.forEachRemaining(all::add);
+
+        assertThat(all.stream().flatMap(line -> line.damaged().stream()).map(DiskComparison.Damaged::key))
+                .containsExactlyInAnyOrder("0", "1", "2", "3", "4");
+        assertThat(all.get(all.size() - 1).coversAll()).isTrue();
+    }
+
+    @Test
+    void saysSoIfItCannotListAllObjectsOrFindings() {
+        BlobId blob = world.put("a", 1003, 2, 1, 2);
+        world.node(1).copies.clear();
+        world.node(2).copies.remove(new ChunkId(blob, 0));
+        world.referents = (chunks, limit) ->
+                CompletableFuture.completedStage(Collections.nCopies(limit, userOf(new ChunkId(blob, 0))));
+
+        DiskReport report = run(world.diskCheck(500));
+
+        assertThat(report.first()).hasSize(1001).endsWith("... and 3 more chunk findings");
+        assertThat(report.notAsked()).singleElement().asString().contains("of the objects that share chunk");
+    }
+
+    private static Referent userOf(ChunkId chunk) {
+        return new Referent.InHistory(new BucketName("bucket"), ObjectKey.of(Integer.toString(chunk.ordinal())));
     }
 
     @Test
