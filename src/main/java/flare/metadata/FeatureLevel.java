@@ -82,6 +82,12 @@ public final class FeatureLevel {
     /** The level that bucket history and forks require. */
     public static final int HISTORY = 12;
 
+    /** The level from which the time of a revocation allows for an identity provider's clock that is ahead. */
+    public static final int SKEWED_REVOCATIONS = 13;
+
+    /** The level from which the grants of declarations are recorded. */
+    public static final int DECLARED_GRANTS = 13;
+
     /** The remedy for a level that is too low. It names the highest level, so that one command enables every feature. */
     public static final String HOW_TO_RAISE =
             "The level rises automatically some time after all API processes run this version. "

@@ -59,10 +59,10 @@ record TokenAge(long issuedMillis, boolean isEstimated, TokenCutoffs cutoffs) {
             throw new OidcException(
                     OidcException.Kind.DENIED,
                     "The token's claim iat does not show a time after " + Instant.ofEpochMilli(cutoffs.sessionMillis())
-                            + ", when the user's sessions were ended, the user was removed or created, or Flare was upgraded."
+                            + ". Up to a minute before that time, the user's sessions were ended, the user was removed or created, or Flare was upgraded."
                             + (isEstimated
                                     ? " Request a new token in a day, or configure the provider to send iat"
-                                    : " Request a new token"));
+                                    : " Request a new token after that time"));
         }
     }
 

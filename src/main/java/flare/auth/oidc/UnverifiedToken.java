@@ -35,7 +35,6 @@ import java.util.function.Predicate;
  */
 final class UnverifiedToken {
 
-    private static final int MAX_CLOCK_SKEW_SECONDS = 60;
     private static final int MAX_SUBJECT_LENGTH = 255;
 
     private static final Set<JWSAlgorithm> ALGORITHMS = Set.of(
@@ -136,7 +135,7 @@ final class UnverifiedToken {
         Map<String, Object> values = new HashMap<>(claims.toJSONObject());
         // An issue time in the future would make all later tokens look outdated.
         if (values.get(ExternalIdentity.ISSUED_AT) instanceof Long issued
-                && (issued <= 0 || issued > now.getEpochSecond() + MAX_CLOCK_SKEW_SECONDS)) {
+                && (issued <= 0 || issued > now.getEpochSecond() + ExternalIdentity.MAX_CLOCK_SKEW_SECONDS)) {
             values.remove(ExternalIdentity.ISSUED_AT);
         }
         return new Claims(values);
@@ -163,7 +162,7 @@ final class UnverifiedToken {
                         }
                     }
                 };
-        verifier.setMaxClockSkew(MAX_CLOCK_SKEW_SECONDS);
+        verifier.setMaxClockSkew(ExternalIdentity.MAX_CLOCK_SKEW_SECONDS);
         return verifier;
     }
 }

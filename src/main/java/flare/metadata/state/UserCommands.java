@@ -22,6 +22,7 @@ import flare.model.Fault;
 import flare.model.FlareException;
 import flare.model.user.AccessCredentials;
 import flare.model.user.AccessKeyText;
+import flare.model.user.ExternalIdentity;
 import flare.model.user.KeyMode;
 import flare.model.user.KeyOptions;
 import flare.model.user.PolicyName;
@@ -136,8 +137,14 @@ final class UserCommands {
             // The provider's clock may be ahead.
             long issuedMillis =
                     IdentityCodec.decode(user.getOrigin().getIdentity()).issuedMillis();
-            user.getOriginBuilder().setWithdrawnMillis(Math.max(entry.nowMillis(), issuedMillis));
+            user.getOriginBuilder().setWithdrawnMillis(Math.max(revocationMillis(), issuedMillis));
         }
+    }
+
+    /** Returns the latest issue time that a provider can have given to a token so far. */
+    private long revocationMillis() {
+        return entry.nowMillis()
+                + (hasLevel(FeatureLevel.SKEWED_REVOCATIONS) ? ExternalIdentity.MAX_CLOCK_SKEW_SECONDS * 1000L : 0);
     }
 
     boolean hasLevel(int level) {
@@ -295,7 +302,7 @@ final class UserCommands {
             recordWithdrawal(user);
             if (hasLevel(FeatureLevel.REVOCATIONS)) {
                 user.setSessionsEndedMillis(
-                        Math.max(entry.nowMillis(), user.getOrigin().getWithdrawnMillis()));
+                        Math.max(revocationMillis(), user.getOrigin().getWithdrawnMillis()));
             }
         } else if (!user.getSessionSecret().isEmpty()) {
             return new Command.Done();

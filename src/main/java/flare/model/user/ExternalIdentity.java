@@ -18,6 +18,9 @@ public record ExternalIdentity(String provider, String subject, Map<String, Stri
     /** The claim with the issue time of the last token that was written to the user, in seconds since the epoch. */
     public static final String ISSUED_AT = "iat";
 
+    /** The allowed difference between the clocks of a provider and Flare. Applying log entries depends on this value. */
+    public static final int MAX_CLOCK_SKEW_SECONDS = 60;
+
     private static final Pattern SECONDS = Pattern.compile("[0-9]{1,12}");
 
     public ExternalIdentity {

@@ -19,6 +19,7 @@ import flare.model.CanonicalId;
 import flare.model.Fault;
 import flare.model.FlareException;
 import flare.model.user.Change;
+import flare.model.user.ExternalIdentity;
 import flare.model.user.ExternalLogin;
 import flare.model.user.GroupName;
 import flare.model.user.PolicyName;
@@ -67,6 +68,7 @@ class ExternalUsersTest extends ProviderFixture {
             "groups = [\"adm=admins\", \"dev=devs\", \"cn=a,dc=corp=devs\"], policy-claim = policy";
 
     private Providers providers = providers(MAPPING);
+    private Duration tokenInterval = Duration.ofSeconds(1);
     private final Replica replica;
     private final InMemoryMetadata metadata;
     private final UserService users;
@@ -129,8 +131,38 @@ class ExternalUsersTest extends ProviderFixture {
 
         assertFails(assume.apply(now), DENIED, revocation);
         if (!revocation.equals("disabled")) {
-            assertThat(await(assume.apply(now + 1)).user().id()).isEqualTo(role.id());
+            clock.move(Duration.ofMinutes(1));
+            assertThat(await(assume.apply(now + tokenInterval.toSeconds())).user().id()).isEqualTo(role.id());
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {30, 55, 60})
+    void revocationsCoverTokensOfAProviderWhoseClockIsAhead(int seconds) {
+        finishUpgrade();
+        createJob();
+        CanonicalId anna = await(people.logIn(withGroups("adm", "dev"))).id();
+        Providers.Verified ofAnna = token(
+                Map.of("groups", List.of("adm", "dev"), "iat", clock.instant().getEpochSecond() + tokenInterval.toSeconds() + seconds));
+        String ofJob = mock.token(Map.of("iat", clock.instant().getEpochSecond() + seconds));
+
+        await(users.endSessions(JOB.id()));
+        assertFails(assumeJob(ofJob), DENIED, "were ended");
+
+        await(users.policies().changeUser(anna, Change.none(), Change.removing(List.of(ADMINS))));
+        assertThat(groupsAfter(ofAnna)).containsExactly(DEVS);
+    }
+
+    @Test
+    void removalCoversTokensOfAProviderWhoseClockIsAhead() {
+        finishUpgrade();
+        CanonicalId anna = await(people.logIn(withGroups("dev"))).id();
+        Providers.Verified ahead =
+                token(Map.of("groups", "dev", "iat", clock.instant().getEpochSecond() + tokenInterval.toSeconds() + 55));
+
+        await(users.remove(anna));
+
+        assertFails(people.logInWithToken(ahead), DENIED, "was removed");
     }
 
     @ParameterizedTest
@@ -192,7 +224,8 @@ class ExternalUsersTest extends ProviderFixture {
 
         assertFails(assume.apply(Map.of("iat", now)), DENIED, "were ended");
         assertFails(assume.apply(Map.of()), DENIED, "were ended");
-        assertThat(await(assume.apply(Map.of("iat", now + 1))).user().id()).isEqualTo(JOB.id());
+        clock.move(Duration.ofMinutes(1));
+        assertThat(await(assume.apply(Map.of("iat", now + tokenInterval.toSeconds()))).user().id()).isEqualTo(JOB.id());
         clock.move(Duration.ofDays(1));
         assertFails(assume.apply(Map.of()), DENIED, "Configure the provider to send iat");
     }
@@ -693,6 +726,7 @@ class ExternalUsersTest extends ProviderFixture {
     }
 
     private void finishUpgrade() {
+        tokenInterval = Duration.ofSeconds(ExternalIdentity.MAX_CLOCK_SKEW_SECONDS + 1);
         for (int level = 12; level <= FeatureLevel.SUPPORTED; level++) {
             await(metadata.submit(new Command.RaiseFeatureLevel(level), Duration.ofSeconds(5)));
         }
@@ -708,7 +742,7 @@ class ExternalUsersTest extends ProviderFixture {
 
     /** Returns a token of Anna that is newer than everything before it. */
     private Providers.Verified token(Map<String, ?> changes) {
-        clock.move(Duration.ofSeconds(1));
+        clock.move(tokenInterval);
         Map<String, Object> claims = new HashMap<>(
                 Map.of("preferred_username", "anna", "iat", clock.instant().getEpochSecond()));
         claims.putAll(changes);

@@ -44,6 +44,7 @@ final class ModelUsers {
 
     Command.Done execute(Command<?> command, long version, Instant now, int level) {
         serial = level >= 12 ? version : 0;
+        long revoked = now.toEpochMilli() + (level >= 13 ? 60_000 : 0);
         if (level >= 12 && command instanceof IdentityCommand.LogInExternal logIn) {
             ModelEntry.require(logIn.login().source() != ExternalLogin.Source.UNKNOWN, Fault.UNAVAILABLE, "no source");
         }
@@ -54,7 +55,7 @@ final class ModelUsers {
                     && (user.origin.isPresent() || user.profile.name().value().contains("@"))) {
                 removedByName.put(user.profile.name(), user);
                 user.origin.ifPresent(origin ->
-                        removalMillisByAccount.put(account(origin), Math.max(now.toEpochMilli(), user.issuedMillis())));
+                        removalMillisByAccount.put(account(origin), Math.max(revoked, user.issuedMillis())));
             }
         } else if (!shared.execute(command, now) && !keepsSecret(command) && !isOlderToken(command)) {
             ModelUser user =
@@ -72,7 +73,7 @@ final class ModelUsers {
                     Fault.LIMIT_EXCEEDED,
                     "user");
             if (level >= 12 && withdraws(command)) {
-                user.withdrawnMillis = Math.max(now.toEpochMilli(), user.issuedMillis());
+                user.withdrawnMillis = Math.max(revoked, user.issuedMillis());
                 if (command instanceof IdentityCommand.SetSessionSecret) {
                     user.sessionsEndedMillis = user.withdrawnMillis;
                 }
