@@ -64,7 +64,7 @@ def aws_job(c: Context) -> None:
     sessions = [use_aws_session(c, catalog, policy(c.bucket, "table")) for catalog, policy in CATALOGS.items()]
     with c.step("a profile with role_arn"):
         with open(c.path("config"), "w") as f:
-            f.write(f"[profile temporary]\nrole_arn = {ROLE}\ncredential_source = Environment\n")
+            f.write(f"[profile temporary]\nrole_arn = arn:aws:iam::000000000000:role/{user}\ncredential_source = Environment\n")
         c.run(c.installed, "--profile", "temporary", "s3", "cp", f"{table}/big", c.path("back"), env={"AWS_CONFIG_FILE": c.path("config")})
         c.same_file(c.path("back"))
     with c.step("flare user end-sessions"):

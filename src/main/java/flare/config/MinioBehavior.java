@@ -29,6 +29,7 @@ public record MinioBehavior(Set<Rule> rules) {
         EMPTY_BUCKET_POLICY(false),
         VERSIONING_EXCLUSIONS(false),
         OPTIONAL_PAYLOAD_HASH(false),
+        UNKNOWN_ROLES(false),
         SESSION_POLICIES(true),
         DEFAULT_CORS(true),
         VERSION_2_HEADERS(true),

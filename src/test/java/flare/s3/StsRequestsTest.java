@@ -6,6 +6,7 @@ import static flare.s3.UsersPort.assertError;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
+import flare.auth.policy.BuiltinPolicy;
 import flare.auth.sigv4.Payload;
 import flare.auth.sigv4.WireRequest;
 import flare.model.BucketInfo.Document;
@@ -52,7 +53,7 @@ class StsRequestsTest {
         RawClient.Response response = alice.call(
                 "AssumeRole",
                 "RoleArn",
-                "arn:aws:iam::123456789012:role/bob",
+                "arn:aws:iam::123456789012:role/alice",
                 "RoleSessionName",
                 "nightly",
                 "ExternalId",
@@ -75,6 +76,72 @@ class StsRequestsTest {
         assertThat(alice.sessionOf(response).get("/photos/secret/a").status()).isEqualTo(200);
         assertError(alice.sessionOf(response).get("/private/a"), 403, "AccessDenied");
         assertThat(server.port.finished).extracting(FinishedRequest::operation).contains("AssumeRole");
+    }
+
+    @Test
+    void roleRestrictsTheSessionToWhatItsUserMayDo() throws IOException {
+        server.user("reader", '1', Optional.of(BuiltinPolicy.READONLY.json()));
+        for (StsClient caller : new StsClient[] {alice, root}) {
+            StsClient session = caller.assumeRole("RoleArn", role("reader"));
+            StsClient narrowed = session.assumeRole("Policy", allow("s3:*", "photos/public/*"));
+
+            assertThat(session.get("/photos/secret/a").status()).isEqualTo(200);
+            assertThat(session.s3("DELETE", "/photos/secret/a", "").body())
+                    .contains("AccessDenied", "the role reader does not allow it");
+            assertError(session.s3("PUT", "/by-reader", ""), 403, "AccessDenied");
+            assertThat(narrowed.get("/photos/public/a").status()).isEqualTo(200);
+            assertError(narrowed.get("/photos/secret/a"), 403, "AccessDenied");
+            assertError(narrowed.s3("DELETE", "/photos/public/a", ""), 403, "AccessDenied");
+        }
+        assertError(alice.assumeRole("RoleArn", role("reader")).get("/private/a"), 403, "AccessDenied");
+    }
+
+    @Test
+    void roleIsEvaluatedAsItsOwnUser() throws IOException {
+        String shared = server.bucketOf(server.root);
+        server.root.put(shared + "/a");
+        String policy = UsersPort.policy(shared, "Allow", "{'AWS': 'arn:aws:iam:::user/carol'}", "s3:GetObject", "");
+        assertThat(server.root.status("PUT", shared + "?policy", policy)).isIn(200, 204);
+        StsClient asBob = root.assumeRole("RoleArn", role("bob"));
+        StsClient asCarol = root.assumeRole("RoleArn", role("carol"));
+
+        assertThat(asBob.get("/private/a").status()).isEqualTo(200);
+        assertError(asBob.get("/photos/public/a"), 403, "AccessDenied");
+        assertThat(asBob.get("/").body()).contains("private").doesNotContain("photos");
+        assertThat(asCarol.get(shared + "/a").status()).isEqualTo(200);
+        assertError(asCarol.assumeRole("RoleArn", role("bob")).get("/private/a"), 403, "AccessDenied");
+    }
+
+    @Test
+    void sessionEndsWithItsRole() throws IOException {
+        CanonicalId id = new CanonicalId(UsersPort.id('2'));
+        server.user("temp", '2', Optional.of(BuiltinPolicy.READONLY.json()));
+        StsClient session = root.assumeRole("RoleArn", role("temp"));
+
+        server.port.users.enable(id, false).toCompletableFuture().join();
+        assertError(session.get("/photos/public/a"), 400, "InvalidToken");
+        assertError(root.call("AssumeRole", "RoleArn", role("temp")), 403, "AccessDenied");
+
+        server.port.users.remove(id).toCompletableFuture().join();
+        server.user("temp", '3', Optional.of(BuiltinPolicy.READWRITE.json()));
+        assertError(session.get("/photos/public/a"), 400, "InvalidToken");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"arn:aws:iam::000000000000:role/raeder", "arn:xxx:xxx:xxx:xxxx"})
+    void unknownRoleNeedsASessionPolicyOrMiniosBehavior(String arn) throws IOException {
+        assertThat(root.call("AssumeRole", "RoleArn", arn).body()).contains("AccessDenied", "GetSessionToken");
+
+        StsClient session = root.assumeRole("RoleArn", arn, "Policy", allow("s3:GetObject", "photos/*"));
+        assertThat(session.get("/photos/public/a").status()).isEqualTo(200);
+        try (UsersPort minio = new UsersPort("flare.s3.minio-compatible = true")) {
+            StsClient unrestricted = StsClient.root(minio.port.port()).assumeRole("RoleArn", arn);
+            assertThat(unrestricted.get("/").status()).isEqualTo(200);
+        }
+    }
+
+    private static String role(String name) {
+        return "arn:aws:iam::000000000000:role/" + name;
     }
 
     @Test

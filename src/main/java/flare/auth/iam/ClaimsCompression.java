@@ -14,7 +14,7 @@ import java.util.zip.Inflater;
 final class ClaimsCompression {
 
     /** Exceeds the size of the largest claims, and limits the work for a token that has not been verified yet. */
-    private static final int MAX_BYTES = SessionRequest.MAX_POLICY_BYTES + 512;
+    private static final int MAX_BYTES = SessionRequest.MAX_POLICY_BYTES + 1024;
 
     /** Text that is common in session policies. It is part of the token format, so a change needs a new version. */
     private static final byte[] DICTIONARY = """

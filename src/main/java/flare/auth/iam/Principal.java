@@ -17,6 +17,19 @@ public sealed interface Principal {
 
     String USER_ARN_PREFIX = "arn:aws:iam:::user/";
 
+    /** The keys that {@link #conditionKeys} can return. */
+    List<String> CONDITION_KEYS = List.of(
+            "aws:PrincipalType",
+            "aws:username",
+            "aws:userid",
+            "aws:PrincipalAccount",
+            "aws:PrincipalArn",
+            "aws:PrincipalIsAWSService",
+            "aws:ViaAWSService",
+            "jwt:sub",
+            "jwt:preferred_username",
+            "jwt:email");
+
     /** Returns the owner id to store on buckets and objects that this principal creates. Empty means root. */
     Optional<String> owner();
 

@@ -6,6 +6,7 @@ import flare.auth.iam.SessionClaims.ParentUser;
 import flare.auth.sigv4.AccessKeyId;
 import flare.auth.sigv4.SecretKey;
 import flare.model.BucketInfo.Document;
+import flare.model.CanonicalId;
 import flare.model.Fault;
 import flare.model.FlareException;
 import java.nio.charset.StandardCharsets;
@@ -65,7 +66,7 @@ final class SessionAccounts {
                     accessKey,
                     "Session token of another access key. Use the access key and token from the same STS response"));
         }
-        return findParent(claims, permanent).thenApply(found -> {
+        CompletionStage<Account> session = findParent(claims, permanent).thenApply(found -> {
             ParentState parent = found.orElseThrow(() -> invalid(
                     accessKey,
                     "Unknown parent of the session token. The access key or user that it was issued to was removed,"
@@ -85,6 +86,25 @@ final class SessionAccounts {
             }
             return new Account(
                     principal, verified.secret(), Optional.empty(), Optional.of(new VerifiedSession(claims, key)));
+        });
+        for (CanonicalId role : claims.roles()) {
+            session = session.thenCompose(account -> addRole(account, role, accessKey));
+        }
+        return session;
+    }
+
+    /** Reads the role for every request, like the parent. */
+    private CompletionStage<Account> addRole(Account account, CanonicalId role, AccessKeyId accessKey) {
+        return users.findPrincipal(role).thenApply(found -> {
+            Principal.User assumed = found.filter(user -> user.info().enabled())
+                    .orElseThrow(() -> invalid(
+                            accessKey,
+                            "Unknown role of the session token. The user that it has assumed is removed or disabled"));
+            Restrictions restrictions = account.principal().restrictions().withRole(assumed);
+            Principal principal = account.principal() instanceof Principal.User user
+                    ? new Principal.User(user.info(), user.shared(), restrictions)
+                    : new Principal.Root(restrictions);
+            return new Account(principal, account.secret(), Optional.empty(), account.session());
         });
     }
 

@@ -13,18 +13,28 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The contents of a session token: {@code flare1.<claims>.<HMAC>}. The claims are five lines of UTF-8 in the order of
+ * The contents of a session token: {@code flare1.<claims>.<HMAC>}. The claims are lines of UTF-8 in the order of
  * this record's components, compressed and encoded in Base64url. They name a parent and limits, and grant nothing.
  *
- * <p>A token with several policies begins with {@code flare2}, so that an older version rejects it and ignores none.
+ * <p>A token with several policies begins with {@code flare2}, so that an older version rejects it and ignores none. For
+ * the same reason, only a token that begins with {@code flare3} has the line for roles.
  */
 record SessionClaims(
-        Parent parent, AccessKeyId accessKey, Instant expiration, Optional<String> name, List<Document> policies) {
+        Parent parent,
+        AccessKeyId accessKey,
+        Instant expiration,
+        Optional<String> name,
+        List<CanonicalId> roles,
+        List<Document> policies) {
 
     static final int MAX_TOKEN_LENGTH = 6 * 1024;
 
+    /** Limits the metadata reads for a request of a chained session. */
+    static final int MAX_ROLES = 4;
+
     private static final String VERSION = "flare1.";
     private static final String CHAINED_VERSION = "flare2.";
+    private static final String ROLE_VERSION = "flare3.";
 
     /** The record separator, which JSON does not allow. */
     private static final String POLICY_SEPARATOR = "\036";
@@ -55,12 +65,15 @@ record SessionClaims(
                         : USER_PREFIX + ((ParentUser) parent).id().value(),
                 accessKey.text(),
                 Long.toString(expiration.getEpochSecond()),
-                name.orElse(""),
+                name.orElse("")
+                        + (roles.isEmpty()
+                                ? ""
+                                : "\n" + roles.stream().map(CanonicalId::value).collect(Collectors.joining(" "))),
                 policies.stream()
                         .map(json -> new String(json.bytes(), StandardCharsets.UTF_8))
                         .collect(Collectors.joining(POLICY_SEPARATOR)));
         byte[] compressed = ClaimsCompression.compress(lines.getBytes(StandardCharsets.UTF_8));
-        return (policies.size() > 1 ? CHAINED_VERSION : VERSION)
+        return (!roles.isEmpty() ? ROLE_VERSION : policies.size() > 1 ? CHAINED_VERSION : VERSION)
                 + Base64.getUrlEncoder().withoutPadding().encodeToString(compressed);
     }
 
@@ -72,7 +85,9 @@ record SessionClaims(
     /** Parses a token without verifying it. Returns empty if the text does not have the format of a token. */
     static Optional<SessionClaims> parse(String token) {
         String signed = signedPart(token);
-        boolean chained = signed.startsWith(CHAINED_VERSION);
+        boolean hasRoles = signed.startsWith(ROLE_VERSION);
+        boolean chained = hasRoles || signed.startsWith(CHAINED_VERSION);
+        int lineCount = hasRoles ? LINES + 1 : LINES;
         if (token.length() > MAX_TOKEN_LENGTH || !(chained || signed.startsWith(VERSION))) {
             return Optional.empty();
         }
@@ -81,17 +96,23 @@ record SessionClaims(
             String[] lines = ClaimsCompression.decompress(decoded)
                     .map(text -> new String(text, StandardCharsets.UTF_8))
                     .orElse("")
-                    .split("\n", LINES);
-            if (lines.length < LINES) {
+                    .split("\n", lineCount);
+            if (lines.length < lineCount) {
                 return Optional.empty();
             }
-            Stream<String> policies =
-                    chained ? Stream.of(lines[4].split(POLICY_SEPARATOR, -1)) : nonEmpty(lines[4]).stream();
+            Stream<String> policies = nonEmpty(lines[lineCount - 1]).stream()
+                    .flatMap(line -> chained ? Stream.of(line.split(POLICY_SEPARATOR, -1)) : Stream.of(line));
+            List<CanonicalId> roles = hasRoles
+                    ? Stream.of(lines[4].split(" ", MAX_ROLES))
+                            .map(CanonicalId::new)
+                            .toList()
+                    : List.of();
             return Optional.of(new SessionClaims(
                     parseParent(lines[0]),
                     new AccessKeyId(lines[1]),
                     Instant.ofEpochSecond(Long.parseLong(lines[2])),
                     nonEmpty(lines[3]),
+                    roles,
                     policies.map(json -> new Document(json.getBytes(StandardCharsets.UTF_8)))
                             .toList()));
         } catch (IllegalArgumentException | DateTimeException malformed) {

@@ -6,9 +6,11 @@ import flare.auth.iam.SessionClaims.ParentKey;
 import flare.auth.iam.SessionClaims.ParentUser;
 import flare.auth.sigv4.AccessKeyId;
 import flare.model.BucketInfo.Document;
+import flare.model.CanonicalId;
 import flare.model.Fault;
 import flare.model.FlareException;
 import flare.model.user.UserInfo;
+import flare.model.user.UserName;
 import java.security.SecureRandom;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -46,7 +48,7 @@ public final class SessionIssuer {
 
     /**
      * Issues a session of an access key whose signature has been verified. The session keeps the key's limit, and ends
-     * no later than the key. A session of temporary credentials also keeps their policies, and has the same parent and
+     * no later than the key. A session of temporary credentials also keeps their roles and policies, and has the same parent and
      * signing key, so revoking them also revokes the new session. Throws INVALID_ARGUMENT if the policies are too large.
      */
     public CompletionStage<TemporaryCredentials> issue(AccessKeyId accessKey, Account account, SessionRequest request) {
@@ -84,6 +86,11 @@ public final class SessionIssuer {
         });
     }
 
+    /** Returns the user that a role names, even if the user is disabled. */
+    public CompletionStage<Optional<UserInfo>> findRole(UserName name) {
+        return users.find(name);
+    }
+
     private TemporaryCredentials create(
             Parent parent, Optional<SessionKey> found, Restrictions inherited, SessionRequest request) {
         SessionKey key = found.orElseThrow(
@@ -95,7 +102,16 @@ public final class SessionIssuer {
         List<Document> policies = Stream.concat(inherited.sessionLimits().stream(), request.policy().stream())
                 .distinct()
                 .toList();
-        SessionClaims claims = new SessionClaims(parent, accessKey, expiration, request.name(), policies);
+        List<CanonicalId> roles = Stream.concat(
+                        inherited.roles().stream().map(role -> role.info().id()), request.role().stream())
+                .distinct()
+                .toList();
+        if (roles.size() > SessionClaims.MAX_ROLES) {
+            throw new FlareException(
+                    Fault.INVALID_ARGUMENT,
+                    "A chain of sessions can assume at most " + SessionClaims.MAX_ROLES + " roles");
+        }
+        SessionClaims claims = new SessionClaims(parent, accessKey, expiration, request.name(), roles, policies);
         if (policies.size() > MAX_POLICIES || claims.policyBytes() > SessionRequest.MAX_POLICY_BYTES) {
             throw new FlareException(
                     Fault.INVALID_ARGUMENT,

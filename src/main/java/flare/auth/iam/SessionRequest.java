@@ -1,6 +1,7 @@
 package flare.auth.iam;
 
 import flare.model.BucketInfo.Document;
+import flare.model.CanonicalId;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -10,8 +11,10 @@ import java.util.regex.Pattern;
  *
  * @param name a label that the client chose. It affects no permission.
  * @param policy the session policy, which can only reduce permissions. The caller must have validated it.
+ * @param role the user whose permissions also restrict the session
  */
-public record SessionRequest(Duration duration, Optional<String> name, Optional<Document> policy) {
+public record SessionRequest(
+        Duration duration, Optional<String> name, Optional<Document> policy, Optional<CanonicalId> role) {
 
     /** Keeps the token small enough for a presigned URL. */
     public static final int MAX_POLICY_BYTES = 4096;
@@ -30,6 +33,14 @@ public record SessionRequest(Duration duration, Optional<String> name, Optional<
             throw new IllegalArgumentException(
                     "A session policy must have 1 to " + MAX_POLICY_BYTES + " bytes, but has " + bytes);
         }
+    }
+
+    public SessionRequest(Duration duration, Optional<String> name, Optional<Document> policy) {
+        this(duration, name, policy, Optional.empty());
+    }
+
+    public SessionRequest withRole(CanonicalId user) {
+        return new SessionRequest(duration, name, policy, Optional.of(user));
     }
 
     public static boolean isName(String text) {

@@ -1,5 +1,8 @@
 package flare.auth.policy;
 
+import flare.auth.iam.Principal;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 
@@ -53,6 +56,20 @@ public record AccessRequest(
 
     public AccessRequest with(String otherAction, String otherResource, RequestContext otherContext) {
         return new AccessRequest(caller, otherAction, otherResource, otherContext, partOfWrite);
+    }
+
+    /** Returns this request as made by the caller without its roles, followed by the request as made by each role. */
+    public List<AccessRequest> splitByRole() {
+        List<AccessRequest> requests = new ArrayList<>();
+        Caller own = new Caller(caller.principal(), caller.policies(), caller.limits());
+        requests.add(new AccessRequest(own, action, resource, context, partOfWrite));
+        for (Caller role : caller.roles()) {
+            RequestContext.Builder ofRole = context.toBuilder();
+            Principal.CONDITION_KEYS.forEach(key -> ofRole.put(key, List.of()));
+            Principal.conditionKeys(role.principal()).forEach(ofRole::put);
+            requests.add(new AccessRequest(role, action, resource, ofRole.build(), partOfWrite));
+        }
+        return requests;
     }
 
     public AccessRequest asPartOfWrite() {

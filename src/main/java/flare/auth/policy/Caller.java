@@ -8,8 +8,10 @@ import java.util.List;
  *
  * @param policies the inline, attached and group policies. Only users have policies.
  * @param limits the policies that must each allow a request, in addition to all other checks
+ * @param roles the users that a session has assumed, each of whom must also be allowed to make the request
  */
-public record Caller(Principal principal, List<SourcedPolicy> policies, List<SourcedPolicy> limits) {
+public record Caller(
+        Principal principal, List<SourcedPolicy> policies, List<SourcedPolicy> limits, List<Caller> roles) {
 
     public static final Caller ROOT = new Caller(Principal.ROOT, List.of(), List.of());
     public static final Caller ANONYMOUS = new Caller(Principal.ANONYMOUS, List.of(), List.of());
@@ -19,16 +21,21 @@ public record Caller(Principal principal, List<SourcedPolicy> policies, List<Sou
     public Caller {
         policies = List.copyOf(policies);
         limits = List.copyOf(limits);
+        roles = List.copyOf(roles);
     }
 
-    /** Returns true for root, even with a limit. Use {@link #isUnlimitedRoot} to skip an access check. */
+    public Caller(Principal principal, List<SourcedPolicy> policies, List<SourcedPolicy> limits) {
+        this(principal, policies, limits, List.of());
+    }
+
+    /** Returns true for root, even with a limit or a role. Use {@link #isUnlimitedRoot} to skip an access check. */
     public boolean isRoot() {
         return principal instanceof Principal.Root;
     }
 
     /** Returns true if every request is allowed. */
     public boolean isUnlimitedRoot() {
-        return isRoot() && limits.isEmpty();
+        return isRoot() && limits.isEmpty() && roles.isEmpty();
     }
 
     public boolean isAnonymous() {

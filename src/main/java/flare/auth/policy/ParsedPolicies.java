@@ -85,7 +85,13 @@ public final class ParsedPolicies {
         restrictions
                 .sessionLimits()
                 .forEach(json -> bounds.add(parse(principal, limits, PolicySource.SESSION_LIMIT, json)));
-        return new Caller(principal, granted, bounds);
+        return new Caller(
+                principal,
+                granted,
+                bounds,
+                restrictions.roles().isEmpty()
+                        ? List.of()
+                        : restrictions.roles().stream().map(this::callerOf).toList());
     }
 
     /** Returns true if the principal may perform {@link PolicyEvaluator#ADMINISTER} or another action of Flare. */

@@ -1,5 +1,6 @@
 package flare.auth.policy;
 
+import flare.auth.iam.Principal;
 import flare.auth.policy.Caller.SourcedPolicy;
 import flare.auth.policy.Explanation.Reason;
 import flare.auth.policy.Grantee.Group;
@@ -7,6 +8,7 @@ import flare.model.user.S3Actions;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -14,7 +16,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Makes every access decision. Each limit of the caller's credential must allow the request. Within the limits, root is
  * always allowed. For other callers, a matching Deny in a user or bucket policy denies the request. Otherwise, a
- * matching Allow or an ACL grant allows it. Everything else is denied, even for the bucket's owner.
+ * matching Allow or an ACL grant allows it. Everything else is denied, even for the bucket's owner. A session
+ * with roles is allowed only if the caller and each role are allowed separately.
  */
 public final class PolicyEvaluator {
 
@@ -73,6 +76,14 @@ public final class PolicyEvaluator {
         if (request.caller().isUnlimitedRoot()) {
             return Decision.ALLOWED;
         }
+        if (!request.caller().roles().isEmpty()) {
+            List<Decision> decisions = request.splitByRole().stream()
+                    .map(each -> evaluate(each, bucket))
+                    .toList();
+            return decisions.contains(Decision.DENIED)
+                    ? Decision.DENIED
+                    : decisions.contains(Decision.OBJECT_NEEDED) ? Decision.OBJECT_NEEDED : Decision.ALLOWED;
+        }
         if (!isForbiddenToAnonymous(request) && needsObjectTags(request, bucket)) {
             return Decision.OBJECT_NEEDED;
         }
@@ -92,6 +103,9 @@ public final class PolicyEvaluator {
 
     /** Decides an action that involves no existing bucket, and returns the cause. */
     public static Explanation explain(AccessRequest request) {
+        if (!request.caller().roles().isEmpty()) {
+            return explainWithRoles(request, PolicyEvaluator::explain);
+        }
         String action = WildcardPattern.lowerCase(request.action());
         Explanation limited = findLimitViolation(request, action);
         if (limited != null) {
@@ -110,6 +124,9 @@ public final class PolicyEvaluator {
      * @param object empty if the action is on the bucket, or if the object does not exist
      */
     public static Explanation explain(AccessRequest request, BucketAccess bucket, Optional<ObjectAccess> object) {
+        if (!request.caller().roles().isEmpty()) {
+            return explainWithRoles(request, each -> explain(each, bucket, object));
+        }
         if (isForbiddenToAnonymous(request)) {
             return Explanation.of(Reason.ANONYMOUS);
         }
@@ -133,13 +150,17 @@ public final class PolicyEvaluator {
 
     /** Returns true if a Deny in one of the caller's policies or limits applies. */
     public static boolean isExplicitlyDenied(AccessRequest request) {
+        if (!request.caller().roles().isEmpty()) {
+            return request.splitByRole().stream().anyMatch(PolicyEvaluator::isExplicitlyDenied);
+        }
         return Stream.concat(request.caller().policies().stream(), request.caller().limits().stream())
                 .anyMatch(sourced -> sourced.policy().evaluate(request) == Effect.DENY);
     }
 
     /** Returns true if a policy may depend on the settings of a new object, such as its encryption, ACL or tags. */
     public static boolean dependsOnWriteSettings(Caller caller, BucketAccess bucket) {
-        return anyPolicy(caller, bucket, policy -> policy.uses(ConditionKey::isWriteSetting));
+        return anyPolicy(caller, bucket, policy -> policy.uses(ConditionKey::isWriteSetting))
+                || caller.roles().stream().anyMatch(role -> dependsOnWriteSettings(role, bucket));
     }
 
     /** Returns true if the caller's policies and each limit have an Allow for the action. Ignores resources and conditions. */
@@ -154,6 +175,22 @@ public final class PolicyEvaluator {
         ConditionKey prefix = new ConditionKey("s3:prefix");
         return Stream.concat(caller.limits().stream(), caller.policies().stream())
                 .flatMap(sourced -> sourced.policy().examples(request, prefix));
+    }
+
+    private static Explanation explainWithRoles(AccessRequest request, Function<AccessRequest, Explanation> explain) {
+        List<AccessRequest> requests = request.splitByRole();
+        Explanation ofCaller = explain.apply(requests.get(0));
+        for (AccessRequest ofRole : requests.subList(1, requests.size())) {
+            if (ofCaller.allowed() && !explain.apply(ofRole).allowed()) {
+                String name = ((Principal.User) ofRole.caller().principal())
+                        .info()
+                        .name()
+                        .value();
+                PolicySource role = new PolicySource(PolicySource.Kind.ROLE, name, Optional.empty());
+                return new Explanation(Reason.OUTSIDE_LIMIT, Optional.of(role), 0, Optional.empty());
+            }
+        }
+        return ofCaller;
     }
 
     private static Decision decision(Explanation explanation) {

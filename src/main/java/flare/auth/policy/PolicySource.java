@@ -6,7 +6,7 @@ import java.util.Optional;
 /**
  * The place that a policy comes from.
  *
- * @param name the name of the policy or bucket, or empty for a limit
+ * @param name the name of the policy, role or bucket, or empty for a limit
  * @param group present if the kind is GROUP
  */
 public record PolicySource(Kind kind, String name, Optional<GroupName> group) {
@@ -17,6 +17,7 @@ public record PolicySource(Kind kind, String name, Optional<GroupName> group) {
         GROUP,
         KEY_LIMIT,
         SESSION_LIMIT,
+        ROLE,
         BUCKET
     }
 
@@ -35,6 +36,7 @@ public record PolicySource(Kind kind, String name, Optional<GroupName> group) {
             case GROUP -> "policy '" + name + "' of group '" + group.orElseThrow() + "'";
             case KEY_LIMIT -> "the limit of the access key";
             case SESSION_LIMIT -> "the session policy";
+            case ROLE -> "the role " + name;
             case BUCKET -> "the policy of bucket '" + name + "'";
         };
     }

@@ -250,11 +250,13 @@ public final class Authorization implements Authorizer {
     }
 
     /**
-     * Parses the bucket's access settings. For root, only the settings that restrict ACLs are parsed, so that an
+     * Parses the bucket's access settings. For root without a role, only the settings that restrict ACLs are parsed, so that an
      * unparsable policy cannot lock root out.
      */
     private BucketAccess access(BucketInfo bucket, Caller caller) {
-        return caller.isRoot() ? BucketAccess.of(bucket, NewObjectAcl.ACL_SETTINGS) : parsed.of(bucket);
+        return caller.isRoot() && caller.roles().isEmpty()
+                ? BucketAccess.of(bucket, NewObjectAcl.ACL_SETTINGS)
+                : parsed.of(bucket);
     }
 
     private RequestContext context(Principal principal, Operation operation, S3Request head, BucketInfo bucket) {
@@ -311,7 +313,7 @@ public final class Authorization implements Authorizer {
     private static String describeKind(PolicySource source) {
         return switch (source.kind()) {
             case INLINE, ATTACHED, GROUP -> "one of the user's policies";
-            case KEY_LIMIT, SESSION_LIMIT -> source.describe();
+            case KEY_LIMIT, SESSION_LIMIT, ROLE -> source.describe();
             case BUCKET -> "the policy of bucket " + source.name();
         };
     }

@@ -21,7 +21,7 @@ import java.util.function.UnaryOperator;
 /**
  * The buckets that ListBuckets shows to a caller. Root sees all buckets. Users see the buckets that their own policies
  * allow them to list. With {@code s3:ListAllMyBuckets}, they also see the buckets that they own. A limit
- * applies to both permissions, also for root.
+ * applies to both permissions, also for root. A session with roles sees only the buckets that each role sees too.
  *
  * <p>Bucket policies and ACLs are ignored. Evaluating them would require reading them for every bucket, and would show
  * every public bucket to every user.
@@ -48,6 +48,15 @@ public final class VisibleBuckets {
      * @param account maps the stored owner of a bucket to its canonical id
      */
     static Optional<VisibleBuckets> of(AccessRequest listAll, UnaryOperator<String> account) {
+        if (!listAll.caller().roles().isEmpty()) {
+            List<Optional<VisibleBuckets>> each = listAll.splitByRole().stream()
+                    .map(request -> of(request, account))
+                    .toList();
+            return each.contains(Optional.<VisibleBuckets>empty())
+                    ? Optional.empty()
+                    : Optional.of(new VisibleBuckets(bucket -> each.stream()
+                            .allMatch(one -> one.orElseThrow().visible.test(bucket))));
+        }
         boolean allowed = PolicyEvaluator.evaluate(listAll) == Decision.ALLOWED;
         Caller user = listAll.caller();
         if (user.isRoot() && allowed) {

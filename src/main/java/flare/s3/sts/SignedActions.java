@@ -5,9 +5,12 @@ import flare.auth.iam.Principal;
 import flare.auth.iam.SessionIssuer;
 import flare.auth.iam.SessionRequest;
 import flare.auth.iam.TemporaryCredentials;
+import flare.model.user.UserInfo;
 import flare.s3.wire.XmlWriter;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
@@ -16,12 +19,12 @@ final class SignedActions {
 
     private static final String ROOT_NAME = "root";
 
-    /** The parameters after the first three are ignored. Flare has no roles, so a session is always the caller's. */
+    /** The parameters after the first four are ignored, because no policy can depend on them. */
     private static final Set<String> ASSUME_ROLE_PARAMETERS = Set.of(
             StsParameters.DURATION,
             StsParameters.SESSION_NAME,
             StsParameters.POLICY,
-            "RoleArn",
+            StsParameters.ROLE,
             "ExternalId",
             "SourceIdentity",
             "Tags",
@@ -29,8 +32,10 @@ final class SignedActions {
 
     private final SessionIssuer issuer;
     private final String rootId;
+    private final boolean ignoresUnknownRoles;
 
-    SignedActions(SessionIssuer issuer, String rootId) {
+    SignedActions(SessionIssuer issuer, String rootId, boolean ignoresUnknownRoles) {
+        this.ignoresUnknownRoles = ignoresUnknownRoles;
         this.issuer = issuer;
         this.rootId = rootId;
     }
@@ -46,15 +51,44 @@ final class SignedActions {
         return request.authenticate().thenCompose(caller -> {
             SessionRequest session = request.parameters().session();
             Principal principal = caller.account().principal();
-            return issue(request, caller, session).thenApply(credentials -> out -> {
-                StsXml.credentials(out, credentials);
-                StsXml.assumedRoleUser(
-                        out,
-                        name(principal),
-                        id(principal),
-                        session.name().orElse(credentials.accessKey().text()));
-            });
+            return addRole(request.parameters(), session)
+                    .thenCompose(restricted -> issue(request, caller, restricted))
+                    .thenApply(credentials -> out -> {
+                        StsXml.credentials(out, credentials);
+                        StsXml.assumedRoleUser(
+                                out,
+                                name(principal),
+                                id(principal),
+                                session.name().orElse(credentials.accessKey().text()));
+                    });
         });
+    }
+
+    /** Iceberg catalogs must send some role, and restrict the session with a policy, so their role need not exist. */
+    private CompletionStage<SessionRequest> addRole(StsParameters parameters, SessionRequest session) {
+        if (parameters.optional(StsParameters.ROLE).isEmpty()) {
+            return CompletableFuture.completedFuture(session);
+        }
+        return parameters
+                .role()
+                .map(issuer::findRole)
+                .orElseGet(() -> CompletableFuture.completedFuture(Optional.empty()))
+                .thenApply(role -> {
+                    if (role.isEmpty()
+                            && (ignoresUnknownRoles || session.policy().isPresent())) {
+                        return session;
+                    }
+                    return session.withRole(role.filter(UserInfo::enabled)
+                            .orElseThrow(
+                                    () -> new StsException(
+                                            403,
+                                            "AccessDenied",
+                                            StsParameters.ROLE + " does not name an enabled user. Use arn:aws:iam::"
+                                                    + StsXml.ACCOUNT
+                                                    + ":role/NAME with the name of the user whose permissions restrict the session."
+                                                    + " For a session with all of your permissions, name your own user or call GetSessionToken"))
+                            .id());
+                });
     }
 
     private CompletionStage<Consumer<XmlWriter>> getSessionToken(StsRequest request) {

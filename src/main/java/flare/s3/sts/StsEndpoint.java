@@ -59,7 +59,10 @@ public final class StsEndpoint {
             MinioBehavior minio,
             InstantSource clock,
             Materializer materializer) {
-        new SignedActions(issuer, settings.rootId()).all().forEach(action -> actions.put(action.name(), action));
+        boolean ignoresUnknownRoles = accounts.isEmpty() || minio.has(MinioBehavior.Rule.UNKNOWN_ROLES);
+        new SignedActions(issuer, settings.rootId(), ignoresUnknownRoles)
+                .all()
+                .forEach(action -> actions.put(action.name(), action));
         otherActions.forEach(action -> actions.put(action.name(), action));
         Verifier verifier =
                 new Verifier(new Verifier.Rules(CredentialScope.STS, settings.region(), settings.clockSkew(), false));

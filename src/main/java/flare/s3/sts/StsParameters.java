@@ -6,6 +6,7 @@ import flare.auth.policy.minio.SentPolicy;
 import flare.config.MinioBehavior;
 import flare.model.BucketInfo.Document;
 import flare.model.PercentCode;
+import flare.model.user.UserName;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -13,6 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
@@ -24,6 +26,7 @@ public final class StsParameters {
     public static final String DURATION = "DurationSeconds";
     public static final String SESSION_NAME = "RoleSessionName";
     public static final String POLICY = "Policy";
+    static final String ROLE = "RoleArn";
 
     static final String ACTION = "Action";
     static final int MAX_POLICY_CHARACTERS = 2048;
@@ -36,6 +39,7 @@ public final class StsParameters {
     static final Duration MAX_DURATION = Duration.ofHours(12);
     private static final Duration MAX_MINIO_DURATION = Duration.ofDays(365);
     private static final Pattern SECONDS = Pattern.compile("[0-9]{1,9}");
+    private static final Pattern ROLE_ARN = Pattern.compile("arn:[^:]+:iam:[^:]*:[^:]*:(?:role|user)/(?:.*/)?([^/]+)");
     private static final Pattern PRINTABLE_NAME = Pattern.compile("[A-Za-z-]{1,32}");
 
     private final Map<String, String> values;
@@ -93,6 +97,16 @@ public final class StsParameters {
                 optional(DURATION).map(this::parseDuration).orElse(defaultDuration),
                 name,
                 Optional.ofNullable(values.get(POLICY)).map(this::parsePolicy));
+    }
+
+    /** Returns the user that {@value #ROLE} names, or empty if the parameter is missing or cannot name a user. */
+    Optional<UserName> role() {
+        Matcher parts = ROLE_ARN.matcher(optional(ROLE).orElse(""));
+        try {
+            return parts.matches() ? Optional.of(new UserName(parts.group(1))) : Optional.empty();
+        } catch (IllegalArgumentException invalidName) {
+            return Optional.empty();
+        }
     }
 
     /** Rejects unknown parameters, because ignoring one could grant more than the client requested. */

@@ -16,8 +16,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -27,9 +25,8 @@ public final class WebIdentityAction {
     private static final Logger LOG = LoggerFactory.getLogger(WebIdentityAction.class);
 
     private static final String TOKEN = "WebIdentityToken";
-    private static final String ROLE = "RoleArn";
+    private static final String ROLE = StsParameters.ROLE;
     private static final String DEFAULT_SESSION_NAME = "web-identity";
-    private static final Pattern ROLE_ARN = Pattern.compile("arn:[^:]+:iam:[^:]*:[^:]*:role/(?:.*/)?([^/]+)");
 
     private final WebIdentities identities;
     private final SessionIssuer issuer;
@@ -50,7 +47,11 @@ public final class WebIdentityAction {
         StsParameters parameters = request.parameters();
         // Clients send the content of a token file unchanged, including a byte order mark.
         String token = parameters.required(TOKEN).replaceFirst("^\uFEFF", "");
-        Optional<UserName> role = parameters.optional(ROLE).map(WebIdentityAction::parseRole);
+        Optional<UserName> role = parameters.role();
+        if (role.isEmpty() && parameters.optional(ROLE).isPresent()) {
+            throw StsException.validation(ROLE + " must have the form arn:aws:iam::" + StsXml.ACCOUNT
+                    + ":role/NAME, where NAME is the name of a user");
+        }
         SessionRequest session = parameters.session();
         String requestId = request.head().id();
         AuditEntry audit = request.head().audit();
@@ -77,16 +78,6 @@ public final class WebIdentityAction {
                     session.name().orElse(DEFAULT_SESSION_NAME));
             out.element("Provider", identity.token().provider().issuer());
         };
-    }
-
-    private static UserName parseRole(String arn) {
-        Matcher parts = ROLE_ARN.matcher(arn);
-        try {
-            return new UserName(parts.matches() ? parts.group(1) : "");
-        } catch (IllegalArgumentException e) {
-            throw StsException.validation(ROLE + " must have the form arn:aws:iam::" + StsXml.ACCOUNT
-                    + ":role/NAME, where NAME is the name of a user");
-        }
     }
 
     private static Throwable translate(Throwable failure, String requestId) {

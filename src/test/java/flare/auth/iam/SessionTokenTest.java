@@ -128,6 +128,7 @@ class SessionTokenTest {
                         KEY,
                         clock.instant(),
                         Optional.empty(),
+                        List.of(),
                         List.of(policy("x".repeat(1 << 20))))
                 .encode();
 

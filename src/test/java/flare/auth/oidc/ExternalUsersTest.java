@@ -132,7 +132,10 @@ class ExternalUsersTest extends ProviderFixture {
         assertFails(assume.apply(now), DENIED, revocation);
         if (!revocation.equals("disabled")) {
             clock.move(Duration.ofMinutes(1));
-            assertThat(await(assume.apply(now + tokenInterval.toSeconds())).user().id()).isEqualTo(role.id());
+            assertThat(await(assume.apply(now + tokenInterval.toSeconds()))
+                            .user()
+                            .id())
+                    .isEqualTo(role.id());
         }
     }
 
@@ -142,8 +145,11 @@ class ExternalUsersTest extends ProviderFixture {
         finishUpgrade();
         createJob();
         CanonicalId anna = await(people.logIn(withGroups("adm", "dev"))).id();
-        Providers.Verified ofAnna = token(
-                Map.of("groups", List.of("adm", "dev"), "iat", clock.instant().getEpochSecond() + tokenInterval.toSeconds() + seconds));
+        Providers.Verified ofAnna = token(Map.of(
+                "groups",
+                List.of("adm", "dev"),
+                "iat",
+                clock.instant().getEpochSecond() + tokenInterval.toSeconds() + seconds));
         String ofJob = mock.token(Map.of("iat", clock.instant().getEpochSecond() + seconds));
 
         await(users.endSessions(JOB.id()));
@@ -157,8 +163,8 @@ class ExternalUsersTest extends ProviderFixture {
     void removalCoversTokensOfAProviderWhoseClockIsAhead() {
         finishUpgrade();
         CanonicalId anna = await(people.logIn(withGroups("dev"))).id();
-        Providers.Verified ahead =
-                token(Map.of("groups", "dev", "iat", clock.instant().getEpochSecond() + tokenInterval.toSeconds() + 55));
+        Providers.Verified ahead = token(
+                Map.of("groups", "dev", "iat", clock.instant().getEpochSecond() + tokenInterval.toSeconds() + 55));
 
         await(users.remove(anna));
 
@@ -225,7 +231,10 @@ class ExternalUsersTest extends ProviderFixture {
         assertFails(assume.apply(Map.of("iat", now)), DENIED, "were ended");
         assertFails(assume.apply(Map.of()), DENIED, "were ended");
         clock.move(Duration.ofMinutes(1));
-        assertThat(await(assume.apply(Map.of("iat", now + tokenInterval.toSeconds()))).user().id()).isEqualTo(JOB.id());
+        assertThat(await(assume.apply(Map.of("iat", now + tokenInterval.toSeconds())))
+                        .user()
+                        .id())
+                .isEqualTo(JOB.id());
         clock.move(Duration.ofDays(1));
         assertFails(assume.apply(Map.of()), DENIED, "Configure the provider to send iat");
     }

@@ -54,8 +54,8 @@ final class ModelUsers {
             if (level >= 12
                     && (user.origin.isPresent() || user.profile.name().value().contains("@"))) {
                 removedByName.put(user.profile.name(), user);
-                user.origin.ifPresent(origin ->
-                        removalMillisByAccount.put(account(origin), Math.max(revoked, user.issuedMillis())));
+                user.origin.ifPresent(
+                        origin -> removalMillisByAccount.put(account(origin), Math.max(revoked, user.issuedMillis())));
             }
         } else if (!shared.execute(command, now) && !keepsSecret(command) && !isOlderToken(command)) {
             ModelUser user =
