@@ -1,7 +1,6 @@
 package flare.cli;
 
 import flare.admin.declare.BucketSetting;
-import flare.admin.declare.DocumentFile;
 import flare.admin.declare.StoredSetting;
 import flare.admin.json.BucketSettings;
 import flare.admin.json.EventStatus;
@@ -10,6 +9,7 @@ import flare.cli.common.CommandFailedException;
 import flare.cli.common.ExitCode;
 import flare.cli.common.Text;
 import flare.util.io.IoReason;
+import flare.util.io.TextFile;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
@@ -192,7 +192,7 @@ final class BucketSettingCommands {
         private String document(BucketSetting changed) {
             try {
                 return changed.document(
-                        changed.isFileName(value) ? DocumentFile.decode(read(spec, changed, value)) : value);
+                        changed.isFileName(value) ? TextFile.decode(read(spec, changed, value)) : value);
             } catch (IllegalArgumentException e) {
                 throw new ParameterException(
                         spec.commandLine(),

@@ -163,6 +163,8 @@ public final class FlareCommand implements Runnable {
         line.setParameterExceptionHandler((error, words) -> report(error));
         line.setExecutionExceptionHandler((failure, command, parsed) -> report(failure, command.getErr()));
         line.setCaseInsensitiveEnumValuesAllowed(true);
+        // An object key or a secret may start with @, which must not be read as the name of a file of arguments.
+        line.setExpandAtFiles(false);
         line.setOut(line.getOut()).setErr(line.getErr());
     }
 

@@ -171,7 +171,7 @@ public record Settings(
             ConfigFactory.invalidateCaches();
             return top.withFallback(ConfigFactory.defaultOverrides())
                     .withFallback(environment())
-                    .withFallback(ConfigFactory.defaultApplication())
+                    .withFallback(SettingsFile.load())
                     .withFallback(ConfigFactory.defaultReferenceUnresolved())
                     .resolve(ServiceLinks.hiddenFrom(ConfigFactory.systemEnvironment()));
         } catch (ConfigException e) {

@@ -7,8 +7,6 @@ import com.typesafe.config.ConfigObject;
 import com.typesafe.config.ConfigRenderOptions;
 import com.typesafe.config.ConfigValue;
 import flare.model.text.Spelling;
-import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -20,9 +18,8 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 
 /**
- * Finds lines in a server's settings file that have no effect: settings outside the {@code flare} block, and settings
- * that are parsed as part of a comment because of incorrect line endings. An embedded Flare is not checked, because it
- * shares its configuration with the application.
+ * Reads the settings file, and finds its lines that have no effect because they are outside the {@code flare} block.
+ * An embedded Flare is not checked for those, because it shares its configuration with the application.
  */
 public final class SettingsFile {
 
@@ -47,11 +44,16 @@ public final class SettingsFile {
             "nodes-tls.key");
 
     private static final Pattern SUBSTITUTION = Pattern.compile("\\$\\{\\??([^}]+)}");
-    private static final Pattern LONE_CR = Pattern.compile("\r[ \t]*[^\\s]");
-    /** Matches a setting that follows a comment and a lone CR. HOCON ends a comment only at a line feed. */
-    private static final Pattern SETTING_IN_COMMENT = Pattern.compile("(#|//)[^\n]*\r[ \t]*[^\\s#/]");
 
     private SettingsFile() {}
+
+    /** Returns the content of the file named by {@code -Dconfig.file}, or else the library's default. */
+    static Config load() {
+        String file = System.getProperty("config.file");
+        return file == null
+                ? ConfigFactory.defaultApplication()
+                : HoconFile.parse(Path.of(file)).toConfig();
+    }
 
     /** Checks the file named by {@code -Dconfig.file}, if there is one. See {@link #check(Path)}. */
     public static List<String> check() {
@@ -60,39 +62,19 @@ public final class SettingsFile {
     }
 
     /**
-     * Returns a warning for each ignored setting. If the file is unreadable, {@link Settings#load} reports that later.
+     * Returns a warning for each ignored setting.
      *
-     * @throws InvalidSettingException if credentials or TLS settings would be ignored, or if incorrect line endings
-     *     hide settings
+     * @throws InvalidSettingException if the file is unreadable, or if credentials or TLS settings would be ignored
      */
     static List<String> check(Path file) {
         // Skip pipes, because they can be read only once and Settings.load still needs the content.
         if (!Files.isRegularFile(file)) {
             return List.of();
         }
-        Config written;
         try {
-            written = ConfigFactory.parseFile(file.toFile());
+            return checkPlacement(HoconFile.parse(file).toConfig());
         } catch (ConfigException e) {
-            rejectLineEndings(file, LONE_CR);
-            return List.of();
-        }
-        if (!file.toString().matches(".*\\.(json|properties)")) {
-            rejectLineEndings(file, SETTING_IN_COMMENT);
-        }
-        return checkPlacement(written);
-    }
-
-    private static void rejectLineEndings(Path file, Pattern symptom) {
-        String text;
-        try {
-            text = Files.readString(file, StandardCharsets.ISO_8859_1);
-        } catch (IOException e) {
-            return; // Settings.load reports the error later.
-        }
-        if (symptom.matcher(text).find()) {
-            throw new InvalidSettingException("Cannot read the settings in " + file
-                    + ": its lines end with a carriage return (CR) alone. Save it with LF or CRLF line endings.");
+            throw HoconErrors.explain(e);
         }
     }
 

@@ -91,19 +91,6 @@ class SettingsFileTest {
         assertThat(SettingsFile.check(Path.of("dist/compose/three-nodes.conf"))).isEmpty();
     }
 
-    @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "# Settings\rflare.admin.token = swordfish\r",
-                "flare.copies = 2 // two disks\r\r  flare.admin.token = swordfish\n",
-                "flare {\r  copies = 2\r  etag = fast\r}\r",
-            })
-    void namesCarriageReturnsAsTheCause(String text) {
-        assertThatThrownBy(() -> check(text))
-                .isInstanceOf(InvalidSettingException.class)
-                .hasMessageEndingWith("carriage return (CR) alone. Save it with LF or CRLF line endings.");
-    }
-
     private List<String> check(String text) throws IOException {
         return SettingsFile.check(Files.writeString(directory.resolve("flare.conf"), text));
     }

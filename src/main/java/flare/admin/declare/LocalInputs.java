@@ -5,6 +5,7 @@ import flare.config.InvalidSettingException;
 import flare.model.BucketInfo.Document;
 import flare.util.io.IoReason;
 import flare.util.io.SecretFile;
+import flare.util.io.TextFile;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -122,7 +123,7 @@ public final class LocalInputs implements Inputs {
                     + ": a declaration and the files that it names may have up to 1 MiB together.");
         }
         try {
-            return DocumentFile.decode(bytes);
+            return TextFile.decode(bytes);
         } catch (IllegalArgumentException e) {
             throw new IllegalArgumentException("Cannot read " + name + ": " + e.getMessage() + ".", e);
         }

@@ -1,9 +1,9 @@
 package flare.cli.migrate;
 
-import flare.admin.declare.DocumentFile;
 import flare.cli.common.CommandFailedException;
 import flare.cli.common.ExitCode;
 import flare.util.io.SecretFile;
+import flare.util.io.TextFile;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -44,7 +44,7 @@ final class KeysFile {
             if (input.read() >= 0) {
                 throw invalid(file + " is larger than " + MAX_MEBIBYTES + " MiB. Split it, and import each part.");
             }
-            return DocumentFile.decode(bytes);
+            return TextFile.decode(bytes);
         } catch (IOException e) {
             throw invalid(SecretFile.explain(file, e));
         } catch (IllegalArgumentException e) {

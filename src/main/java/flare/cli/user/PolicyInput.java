@@ -1,7 +1,7 @@
 package flare.cli.user;
 
-import flare.admin.declare.DocumentFile;
 import flare.util.io.IoReason;
+import flare.util.io.TextFile;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintWriter;
@@ -27,7 +27,7 @@ final class PolicyInput {
             if (bytes.length > MAX_FILE_BYTES) {
                 throw new ParameterException(spec.commandLine(), source + " is too large for a policy.");
             }
-            String text = DocumentFile.decode(bytes);
+            String text = TextFile.decode(bytes);
             if (text.isBlank()) {
                 throw new ParameterException(spec.commandLine(), source + " is empty.");
             }

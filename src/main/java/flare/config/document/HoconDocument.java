@@ -18,6 +18,7 @@ import com.typesafe.config.ConfigUtil;
 import com.typesafe.config.ConfigValue;
 import com.typesafe.config.ConfigValueFactory;
 import flare.config.HoconErrors;
+import flare.config.HoconText;
 import flare.config.InvalidSettingException;
 import java.io.File;
 import java.net.URL;
@@ -33,9 +34,8 @@ public final class HoconDocument {
 
     private static final Pattern INCLUDE = Pattern.compile("(?m)^[^#\\n]*\\binclude\\s");
 
-    static final String QUOTED = "\"(?:[^\"\\\\]++|\\\\.)*+\"";
     /** Matches a quoted string, or the start of a substitution with the first element of its path. */
-    private static final Pattern TOKEN = Pattern.compile(QUOTED + "|\\$\\{\\??(" + QUOTED + "|[^\".}]++)");
+    private static final Pattern TOKEN = Pattern.compile(HoconText.QUOTED + "|\\$\\{\\??(" + HoconText.QUOTED + "|[^\".}]++)");
 
     private static final int MAX_SUBSTITUTED_CHARACTERS = 1024 * 1024;
 
@@ -48,8 +48,7 @@ public final class HoconDocument {
      * @param variables looks up the value of a substitution
      */
     public static HoconNode parse(String file, String text, Function<String, Optional<String>> variables) {
-        // HOCON ends a line, and thus a comment, only at a line feed.
-        String lines = text.replace("\r\n", "\n").replace('\r', '\n');
+        String lines = HoconText.prepare(file, text.replace("\r\n", "\n"));
         ConfigParseOptions options = ConfigParseOptions.defaults()
                 .setSyntax(ConfigSyntax.CONF)
                 .setOriginDescription(file)

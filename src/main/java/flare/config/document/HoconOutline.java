@@ -2,6 +2,7 @@ package flare.config.document;
 
 import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigUtil;
+import flare.config.HoconText;
 import flare.config.InvalidSettingException;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -21,7 +22,7 @@ final class HoconOutline {
 
     /** Matches a string, a comment, the start of a substitution, a word or any other character. */
     private static final Pattern TOKEN =
-            Pattern.compile("(?s)\"{3}.*?\"{3,}+|" + HoconDocument.QUOTED + "|(?:#|//)[^\\n]*+|\\$\\{\\??|[\\w-]++|.");
+            Pattern.compile("(?s)\"{3}.*?\"{3,}+|" + HoconText.QUOTED + "|(?:#|//)[^\\n]*+|\\$\\{\\??|[\\w-]++|.");
 
     private static final Pattern SPACE = Pattern.compile("[\\h\\v\\p{javaWhitespace}\\uFEFF]");
     private static final Set<String> ENDS_VALUE = Set.of(",", "\n", "}", "]", "");

@@ -2,22 +2,15 @@ package flare.util.io;
 
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
-import java.nio.charset.Charset;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 
-/**
- * Reads secret, key and certificate files in the encodings that editors and shells produce: UTF-8 with or without a
- * byte order mark, and UTF-16 with a byte order mark. Error messages never include the file's content.
- */
+/** Reads secret, key, certificate and settings files as {@link TextFile} decodes them. */
 public final class SecretFile {
 
-    public static final String BYTE_ORDER_MARK = "\uFEFF";
+    public static final String BYTE_ORDER_MARK = TextFile.BYTE_ORDER_MARK;
 
     /**
      * The maximum file size. It is large enough for any certificate chain, and protects the heap if a setting points to
@@ -49,7 +42,7 @@ public final class SecretFile {
 
     /** Decodes a file's content, and substitutes U+FFFD for invalid bytes. */
     public static String decodeLeniently(byte[] bytes) {
-        return new String(bytes, charset(bytes));
+        return new String(bytes, TextFile.charset(bytes));
     }
 
     /**
@@ -91,19 +84,10 @@ public final class SecretFile {
     }
 
     private static String decode(byte[] bytes) throws IOException {
-        Charset charset = charset(bytes);
         try {
-            return charset.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
-        } catch (CharacterCodingException e) {
-            throw new IOException("the file is not valid " + charset + " text. Save it as UTF-8", e);
+            return TextFile.decodeWithMark(bytes);
+        } catch (IllegalArgumentException e) {
+            throw new IOException(e.getMessage(), e);
         }
-    }
-
-    /** Detects UTF-16 by its byte order mark, which the decoder then consumes. Any other content is read as UTF-8. */
-    private static Charset charset(byte[] bytes) {
-        int start = bytes.length < 2
-                ? 0
-                : Short.toUnsignedInt(ByteBuffer.wrap(bytes).getShort());
-        return start == 0xFEFF || start == 0xFFFE ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8;
     }
 }

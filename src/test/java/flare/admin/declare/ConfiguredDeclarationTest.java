@@ -48,7 +48,7 @@ class ConfiguredDeclarationTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"UTF-8, true", "UTF-8, false", "UTF-16LE, true", "UTF-16LE, false", "UTF-16BE, true"})
+    @CsvSource({"UTF-8, true", "UTF-8, false", "UTF-16LE, true", "UTF-16BE, true"})
     void readsFilesAsEditorsSaveThem(Charset charset, boolean byteOrderMark) throws IOException {
         String start = byteOrderMark ? "\uFEFF" : "";
         Files.writeString(file, start + USER, charset);

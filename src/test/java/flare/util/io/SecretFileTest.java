@@ -36,7 +36,7 @@ class SecretFileTest {
         Path file = Files.writeString(directory.resolve("secret"), "geheimnis-ü\n", StandardCharsets.ISO_8859_1);
 
         assertThatThrownBy(() -> SecretFile.read(file))
-                .hasMessageContaining("Save it as UTF-8")
+                .hasMessageContaining("Save the file as UTF-8")
                 .hasMessageNotContaining("geheimnis");
         assertThat(SecretFile.readLeniently(file)).startsWith("geheimnis-");
     }
