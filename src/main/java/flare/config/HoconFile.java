@@ -51,8 +51,8 @@ final class HoconFile {
     }
 
     /** @param library handles resources, URLs and missing files */
-    private record Includes(Path parent, int depth, @Nullable ConfigIncluder library)
-            implements ConfigIncluder, ConfigIncluderFile {
+    private record Includes(
+            Path parent, int depth, @Nullable ConfigIncluder library) implements ConfigIncluder, ConfigIncluderFile {
 
         @Override
         public ConfigIncluder withFallback(ConfigIncluder fallback) {

@@ -6,6 +6,7 @@ import flare.config.DiskList;
 import flare.config.InvalidSettingException;
 import flare.config.Settings;
 import flare.config.UncheckedSettings;
+import flare.config.minio.IgnoredProtections;
 import flare.config.minio.MinioEnvironment;
 import flare.config.minio.MinioOptions;
 import flare.config.minio.MinioServer;
@@ -65,13 +66,14 @@ final class MinioMode {
             Function<List<String>, String> commandLine) {
         UncheckedSettings own = UncheckedSettings.load(commandLine.apply(directories));
         if (!environment.hasRootCredentials() && !environment.enablesFeatures()) {
-            return inactive(own, options, Optional.empty());
+            return inactive(environment, own, options, Optional.empty());
         }
         if (MinioTranslation.hasOwnCredentials(own)) {
-            return inactive(own, options, Optional.of("Flare's own root credentials are set"));
+            return inactive(environment, own, options, Optional.of("Flare's own root credentials are set"));
         }
         if (!environment.hasRootCredentials()) {
-            return inactive(own, options, Optional.of("MINIO_ROOT_USER and MINIO_ROOT_PASSWORD are not set"));
+            return inactive(
+                    environment, own, options, Optional.of("MINIO_ROOT_USER and MINIO_ROOT_PASSWORD are not set"));
         }
         MinioMarker found = MinioMarker.examine(own.directories());
         Optional<MinioEnvironment.Value> volumes =
@@ -86,6 +88,7 @@ final class MinioMode {
         }
         if (found.store() == MinioMarker.Store.UNMARKED) {
             return inactive(
+                    environment,
                     own,
                     options,
                     Optional.of("the store was created without them. To use them from now on, create the empty file "
@@ -100,7 +103,8 @@ final class MinioMode {
     }
 
     /** @param reason empty if there are no root credentials, keys or targets to ignore */
-    private static MinioMode inactive(UncheckedSettings own, MinioOptions options, Optional<String> reason) {
+    private static MinioMode inactive(
+            MinioEnvironment environment, UncheckedSettings own, MinioOptions options, Optional<String> reason) {
         if (!options.isEmpty()) {
             throw new InvalidSettingException("Cannot use MinIO's options, such as --address and --console-address. "
                     + reason.map(MinioMode::ignored)
@@ -109,6 +113,7 @@ final class MinioMode {
                     + " Otherwise, remove the options and set FLARE_PORT, FLARE_ADMIN_PORT and FLARE_DATA_PORT"
                     + " (docs/from-minio.md).");
         }
+        reason.ifPresent(text -> IgnoredProtections.reject(environment, own, ignored(text)));
         Settings settings;
         try {
             settings = own.validate();
@@ -151,10 +156,7 @@ final class MinioMode {
 
     /** Logs the translation. Marks a new store before it is created, so that a crash cannot leave it unmarked. */
     void beforeStart() {
-        ignoredBecause.ifPresent(reason -> LOG.warn(
-                "{} That includes any MINIO_KMS_ variables, whose equivalents are FLARE_STATIC_KEY and"
-                        + " FLARE_AUTO_ENCRYPTION.",
-                ignored(reason)));
+        ignoredBecause.map(MinioMode::ignored).ifPresent(LOG::warn);
         active.ifPresent(mode -> {
             mode.volumes.ifPresent(
                     value -> LOG.info("Translated for MinIO: directories {} (from {})", value.text(), value.source()));

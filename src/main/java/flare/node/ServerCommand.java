@@ -8,6 +8,7 @@ import flare.config.DiskList;
 import flare.config.InvalidSettingException;
 import flare.config.Settings;
 import flare.config.SettingsFile;
+import flare.config.StrayVariables;
 import flare.config.minio.MinioEnvironment;
 import flare.config.minio.MinioOptions;
 import flare.node.process.DnsCache;
@@ -17,6 +18,7 @@ import flare.util.memory.MemoryTrimmer;
 import flare.util.rocksdb.ExitGuard;
 import java.io.PrintWriter;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
@@ -102,7 +104,7 @@ public final class ServerCommand implements Callable<Integer> {
         try {
             long begin = System.nanoTime();
             DnsCache.shorten();
-            List<String> warnings = SettingsFile.check();
+            List<String> warnings = new ArrayList<>(SettingsFile.check());
             String overrides = cluster.addTo(overrides(directories), directories);
             MinioMode minio = MinioMode.resolve(
                     MinioEnvironment.actual(),
@@ -110,6 +112,7 @@ public final class ServerCommand implements Callable<Integer> {
                     directories,
                     listed -> cluster.addTo(overrides(listed), listed));
             Settings settings = minio.settings();
+            warnings.addAll(StrayVariables.check(settings));
             List<DeclaredTarget> targets = minio.targets();
             rejectConflictWithDisks(directories, settings);
             Logging.configure(settings.log(), !settings.node().disks().isEmpty());

@@ -31,6 +31,12 @@ class SettingsFileTest {
         "nodes-tls.ca, nodes-tls.ca",
         "nodes-tls.certificate, nodes-tls.certificate",
         "nodes-tls.key, nodes-tls.key",
+        "disks, disks",
+        "copies, copies",
+        "data-dir, data-dir",
+        "encryption.key-file, encryption.key-file",
+        "oidc.corp.issuer, oidc.corp.issuer",
+        "FLARE_COPIES, copies",
         "root-secret-key, s3.root-secret-key",
         "tls.key, http.tls.key",
         "s3.root_acess_key, s3.root-access-key",
@@ -38,7 +44,7 @@ class SettingsFileTest {
         "falre.admin.token, admin.token",
         "\"flare.admin.token\", admin.token",
     })
-    void rejectsMisplacedCredentialsAndTlsSettings(String written, String meant) {
+    void rejectsMisplacedSettingsThatAffectDataOrAccess(String written, String meant) {
         assertThatThrownBy(() -> check("flare {\n}\n" + written + " = swordfish\n"))
                 .isInstanceOf(InvalidSettingException.class)
                 .hasMessageContaining("flare.conf: 3: ")
@@ -58,10 +64,10 @@ class SettingsFileTest {
     void warnsOfOtherIgnoredLines() throws IOException {
         Path file = directory.resolve("flare.conf");
 
-        assertThat(check("copies = 3\nshop.admin.token = swordfish\n"))
+        assertThat(check("etag = fast\nshop.admin.token = swordfish\n"))
                 .containsExactly(
-                        file + ": 1: copies is outside the block flare { } and has no effect."
-                                + " Write it as copies inside that block.",
+                        file + ": 1: etag is outside the block flare { } and has no effect."
+                                + " Write it as etag inside that block.",
                         file + ": 2: shop.admin.token is outside the block flare { } and has no effect."
                                 + " It is not a Flare setting. Correct or remove it.");
     }

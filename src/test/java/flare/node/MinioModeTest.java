@@ -28,6 +28,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 
@@ -86,15 +87,12 @@ class MinioModeTest {
     }
 
     @Test
-    void anExistingStoreIgnoresTheVariables() throws IOException {
+    void anExistingStoreNeitherUsesTheCredentialsNorStartsWithoutAny() throws IOException {
         Files.createDirectories(root.resolve("data/meta/raft"));
-        variables.putAll(Map.of("MINIO_KMS_SECRET_KEY", "key", "MINIO_VOLUMES", "http://minio{1...4}/data"));
+        variables.put("MINIO_VOLUMES", "http://minio{1...4}/data");
 
-        MinioMode mode = resolve("");
-        mode.beforeStart();
-
-        assertThat(mode.settings().s3().hasCredentials()).isFalse();
-        assertThat(mode.settings().http().port()).isEqualTo(8000);
+        assertThatThrownBy(() -> resolve(""))
+                .hasMessageContainingAll("MINIO_ROOT_USER", "FLARE_ROOT_ACCESS_KEY", MinioMarker.NAME);
         assertThat(root.resolve("data").resolve(MinioMarker.NAME)).doesNotExist();
         assertThatThrownBy(() -> resolve("", "--address", ":9000"))
                 .hasMessageContainingAll("created without them", MinioMarker.NAME);
@@ -105,7 +103,7 @@ class MinioModeTest {
     void oneDiskIsEnoughToRecognizeAStore() throws IOException {
         String disks = ServerCommand.overrides(List.of(root + "/disk{1...3}"));
         Files.createFile(Files.createDirectory(root.resolve("disk2")).resolve("disks"));
-        assertThat(resolve(disks).settings().s3().hasCredentials()).isFalse();
+        assertThatThrownBy(() -> resolve(disks)).hasMessageContaining("created without them");
 
         MinioMarker.write(root.resolve("disk2"));
         assertThat(resolve(disks).settings().s3().hasCredentials()).isTrue();
@@ -138,14 +136,20 @@ class MinioModeTest {
         }
     }
 
-    @Test
-    void warnsThatEncryptionIsIgnoredWithoutTheRootVariables() {
-        variables.clear();
-        variables.put("MINIO_KMS_AUTO_ENCRYPTION", "on");
-        try (CapturedLog log = new CapturedLog(MinioMode.class)) {
-            resolve("").beforeStart();
-            assertThat(log.text()).contains("ignored", "FLARE_AUTO_ENCRYPTION");
-        }
+    @ParameterizedTest
+    @CsvSource({
+        "MINIO_KMS_AUTO_ENCRYPTION, on, flare.encryption.automatic = false",
+        "MINIO_KMS_SECRET_KEY, main:key, flare.encryption.static-key-file = key",
+        "MINIO_KMS_KES_ENDPOINT, https://kes.invalid, flare.encryption.key-file = key",
+        "MINIO_AUDIT_WEBHOOK_ENABLE_ONE, on, flare.audit.file = audit.log",
+        "MINIO_STORAGE_CLASS_STANDARD, EC:3, flare.coding = auto",
+    })
+    void rejectsAProtectionThatWouldBeIgnoredUnlessItsEquivalentIsSet(String name, String value, String equivalent) {
+        String own = "flare.s3 { root-access-key = own, root-secret-key = own-secret }\n";
+        variables.put(name, value);
+
+        assertThatThrownBy(() -> resolve(own)).hasMessageContainingAll(name, "Flare's own root credentials are set");
+        assertThat(resolve(own + equivalent).settings().s3().rootAccessKey()).contains("own");
     }
 
     @Test

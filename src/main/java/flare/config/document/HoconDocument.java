@@ -35,7 +35,8 @@ public final class HoconDocument {
     private static final Pattern INCLUDE = Pattern.compile("(?m)^[^#\\n]*\\binclude\\s");
 
     /** Matches a quoted string, or the start of a substitution with the first element of its path. */
-    private static final Pattern TOKEN = Pattern.compile(HoconText.QUOTED + "|\\$\\{\\??(" + HoconText.QUOTED + "|[^\".}]++)");
+    private static final Pattern TOKEN =
+            Pattern.compile(HoconText.QUOTED + "|\\$\\{\\??(" + HoconText.QUOTED + "|[^\".}]++)");
 
     private static final int MAX_SUBSTITUTED_CHARACTERS = 1024 * 1024;
 

@@ -71,6 +71,7 @@ public final class MinioTranslation {
         MinioAuditWebhook.find(environment).ifPresent(webhook -> translation.translateAudit(webhook, options));
         translation.translateTargets(options);
         translation.translateOthers(options);
+        translation.translateParity();
         translation.warnOfIgnoredVariables();
         return translation;
     }
@@ -365,6 +366,15 @@ public final class MinioTranslation {
                 .first("MINIO_PROMETHEUS_AUTH_TYPE")
                 .filter(type -> type.text().equalsIgnoreCase("public"))
                 .ifPresent(type -> set("flare.s3.minio-public-metrics", new Value(type.source(), "true")));
+    }
+
+    /** Comes last, because the number of disks is known only from valid settings. */
+    private void translateParity() {
+        environment
+                .first(MinioParity.VARIABLE)
+                .filter(parity -> !given.isSet(MinioParity.SETTING) && !given.isSet("flare.copies"))
+                .ifPresent(parity -> MinioParity.scheme(parity, validate().node())
+                        .ifPresent(scheme -> set(MinioParity.SETTING, new Value(parity.source(), scheme))));
     }
 
     private void set(String key, Value value) {

@@ -37,7 +37,8 @@ public final class TextFile {
             long line = (new String(bytes, 0, input.position(), charset) + "?")
                     .lines()
                     .count();
-            throw new IllegalArgumentException("line " + line + " is not valid " + charset + ". Save the file as UTF-8", e);
+            throw new IllegalArgumentException(
+                    "line " + line + " is not valid " + charset + ". Save the file as UTF-8", e);
         }
     }
 

@@ -325,6 +325,40 @@ class MinioTranslationTest {
                 .hasMessageNotContaining(prefix + "ENDPOINT");
     }
 
+    @ParameterizedTest
+    @CsvSource({"6, 1, EC:3, 3+3", "4, 1, EC:1, 3+1", "16, 1, EC:4, 8+4", "4, 3, EC:3, 6+3", "6, 1, EC:2, auto"})
+    void translatesTheParityOfTheStandardStorageClass(int disks, int machines, String parity, String scheme) {
+        variables.put("MINIO_STORAGE_CLASS_STANDARD", parity);
+        UncheckedSettings given = withDisks(disks);
+        if (machines > 1) {
+            given = given.with("flare { peers = \"node{1...%d}\", advertise = node1, cluster-secret-file = secret }"
+                    .formatted(machines));
+        }
+
+        MinioTranslation translation = translate(given, null, null);
+
+        assertThat(translation.validate().coding().coding()).isEqualTo(scheme);
+        assertThat(translation.warnings()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"16, EC:6", "4, EC:3", "6, three"})
+    void rejectsAParityThatItCannotProvideUnlessTheSchemeIsSet(int disks, String parity) {
+        variables.put("MINIO_STORAGE_CLASS_STANDARD", parity);
+
+        assertThatThrownBy(() -> translate(withDisks(disks), null, null))
+                .hasMessageContainingAll("MINIO_STORAGE_CLASS_STANDARD=" + parity, "flare.coding");
+        assertThat(translate(withDisks(disks).with("flare.coding = auto"), null, null)
+                        .warnings())
+                .singleElement()
+                .asString()
+                .endsWith("MINIO_STORAGE_CLASS_STANDARD");
+    }
+
+    private UncheckedSettings withDisks(int count) {
+        return DEFAULTS.withValue("flare.disks", root + "/disk{1..." + count + "}");
+    }
+
     private MinioTranslation translate() {
         return translate(DEFAULTS, null, null);
     }
