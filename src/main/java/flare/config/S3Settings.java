@@ -35,7 +35,7 @@ public record S3Settings(
     private static final Pattern HOST_NAME =
             Pattern.compile("(?!(.*\\.)?[0-9]+$)[a-z0-9]([a-z0-9-]*[a-z0-9])?(\\.[a-z0-9]([a-z0-9-]*[a-z0-9])?)*");
 
-    private static final Pattern AMZ_HEADER = Pattern.compile("x-amz-[a-z0-9-]+");
+    private static final Pattern IGNORABLE_HEADER = Pattern.compile("x-(amz|minio)-[a-z0-9-]+");
 
     private static final Pattern STORAGE_CLASS = Pattern.compile("[A-Za-z0-9_-]{1,64}");
 
@@ -56,9 +56,9 @@ public record S3Settings(
         }
         ignoredHeaders = List.copyOf(ignoredHeaders);
         for (String name : ignoredHeaders) {
-            if (!AMZ_HEADER.matcher(name).matches()) {
+            if (!IGNORABLE_HEADER.matcher(name).matches()) {
                 throw new NotAllowedException(
-                        "ignored-headers", name, "lower-case header names that start with x-amz-");
+                        "ignored-headers", name, "lower-case header names that start with x-amz- or x-minio-");
             }
         }
         minioCorsOrigins = List.copyOf(minioCorsOrigins);

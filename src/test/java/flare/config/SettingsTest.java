@@ -106,7 +106,7 @@ class SettingsTest {
                 "flare.s3.website-domain = \"*.web.example\" | flare.s3.website-domain = \"*.web.example\" is not allowed: expected"
                         + " lower-case host names without scheme or port, such as web.example.com",
                 "flare.s3.ignored-headers = X-Amz-Foo | flare.s3.ignored-headers = \"X-Amz-Foo\" is not allowed: expected"
-                        + " lower-case header names that start with x-amz-",
+                        + " lower-case header names that start with x-amz- or x-minio-",
                 "flare.data.reserve = 1.5 | flare.data.reserve = 1.5 is not allowed: expected at least 0.0 and less than 1.0",
                 "flare.data.nodes = 0 | flare.data.nodes = 0 is not allowed: expected at least 1",
                 "flare.data-nodes = [\"10.0.0.7\"]"

@@ -9,6 +9,8 @@ import java.io.IOException;
 import java.time.Clock;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Requests that use MinIO's extensions of the S3 API. */
 class MinioRequestsTest {
@@ -60,6 +62,65 @@ class MinioRequestsTest {
         try (TestPort port =
                 new TestPort(EndpointAccess.open(Clock.systemUTC()), "flare.s3.ignored-headers = [" + SNOWBALL + "]")) {
             assertThat(port.send("PUT", "/object/a.tar", "tar", SNOWBALL, "true")
+                            .statusCode())
+                    .isEqualTo(200);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "DELETE, /dir/, x-minio-force-delete, true",
+        "DELETE, /dir/a, x-minio-force-delete, 1",
+        "DELETE, /dir/a, x-minio-source-deletemarker, true",
+        "PUT, /dir/a, x-minio-source-mtime, 2020-01-02T03:04:05Z",
+        "PUT, /dir/a, x-minio-source-etag, e",
+        "PUT, /dir/a, x-minio-source-replication-check, true",
+        "PUT, /dir/a, x-minio-meta-color, red",
+        "PUT, /dir/a, x-minio-made-up, 1",
+        "GET, ?list-type=2&prefix=a.zip%2F, x-minio-extract, true",
+        "GET, /a.zip/inner, x-minio-extract, true"
+    })
+    void rejectsHeadersThatWouldChangeTheResult(String method, String target, String header, String value)
+            throws IOException {
+        String bucket = users.bucketOf(users.root);
+        users.root.put(bucket + "/dir/a");
+
+        RawClient.Response response = users.root.send(method, bucket + target, "", header, value);
+
+        assertError(response, 501, "NotImplemented");
+        assertThat(response.body()).contains(header);
+        assertThat(users.root.send("GET", bucket + "/dir/a", "").body()).isEqualTo("body");
+    }
+
+    @Test
+    void rejectsAFormThatShouldCreateSeveralObjects() throws IOException {
+        String bucket = users.bucketOf(users.root);
+        String form = FormUploadTest.form("key", "one", "x-minio-fanout-list", "{}");
+
+        assertError(
+                users.root.send("POST", bucket, form, "content-type", FormUploadTest.FORM_TYPE), 501, "NotImplemented");
+    }
+
+    @Test
+    void acceptsHeadersThatChangeNothing() throws IOException {
+        String bucket = users.bucketOf(users.root, "x-minio-force-create", "true");
+        String archive = bucket + "/a.zip";
+
+        assertThat(users.root.put(archive, "x-minio-extract", "true")).isEqualTo(200);
+        assertThat(users.root.status("GET", archive, "", "x-minio-extract", "true"))
+                .isEqualTo(200);
+        assertThat(users.root.status("DELETE", archive, "", "x-minio-force-delete", "false"))
+                .isEqualTo(204);
+        assertThat(users.root.status("DELETE", bucket, "", "x-minio-force-delete", "true"))
+                .isEqualTo(204);
+    }
+
+    @Test
+    void ignoresAHeaderThatTheOperatorLists() throws IOException {
+        String header = "x-minio-source-mtime";
+        try (TestPort port =
+                new TestPort(EndpointAccess.open(Clock.systemUTC()), "flare.s3.ignored-headers = " + header)) {
+            assertThat(port.send("PUT", "/object/a", "x", header, "2020-01-02T03:04:05Z")
                             .statusCode())
                     .isEqualTo(200);
         }

@@ -10,10 +10,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Validates the {@code x-amz-*} and conditional headers of a request, or the form fields with such names. A header is
- * accepted if Flare supports it, if it has no effect, or if the operator has chosen to ignore it. Unknown headers and
- * headers that belong to other operations are rejected, because the client would otherwise assume that they took
- * effect.
+ * Validates the {@code x-amz-*}, {@code x-minio-*} and conditional headers of a request, or the form fields with such
+ * names. A header is accepted if Flare supports it, if it has no effect, or if the operator has chosen to ignore it.
+ * Unknown headers and headers that belong to other operations are rejected, because the client would otherwise assume
+ * that they took effect.
  */
 public final class AmzHeaders {
 
@@ -54,6 +54,9 @@ public final class AmzHeaders {
         for (String name : headers.names()) {
             if (HeaderList.isAmzHeader(name)) {
                 check(name, headers.joined(name).orElseThrow());
+            } else if (MinioHeaders.isMinioHeader(name)
+                    && !MinioHeaders.isAccepted(name, headers.joined(name).orElseThrow(), route)) {
+                rejectUnlessIgnored(name, MinioHeaders.advice(name));
             }
             if (isOperationSpecific(name, route.rule())
                     && !route.rule().headers().contains(name)) {
@@ -108,10 +111,16 @@ public final class AmzHeaders {
                     Fault.INVALID_TOKEN,
                     "Sessions of S3 Express (" + name + ") are not supported. Use an access key or STS");
         }
-        if (!HeaderList.isAccepted(name, value) && !ignored.contains(name)) {
+        if (!HeaderList.isAccepted(name, value)) {
+            rejectUnlessIgnored(name, HeaderList.advice(name));
+        }
+    }
+
+    private void rejectUnlessIgnored(String name, String advice) {
+        if (!ignored.contains(name)) {
             throw new FlareException(
                             Fault.NOT_IMPLEMENTED,
-                            "The header " + name + " is not implemented. " + HeaderList.advice(name)
+                            "The header " + name + " is not implemented. " + advice
                                     + ", or ask the administrator to add the header to flare.s3.ignored-headers")
                     .with("Header", name);
         }
