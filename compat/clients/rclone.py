@@ -1,7 +1,6 @@
 """rclone: sync, check, server-side copies, ranges, links."""
 
 import os
-import time
 
 import install as packages
 from pasted import paste
@@ -96,8 +95,6 @@ def versions(c, rclone):
     rclone("mkdir", remote)
     rclone("backend", "versioning", remote, "Enabled")
     for text in ("one", "two"):
-        # It names old versions by their times, and S3's are whole seconds.
-        time.sleep(1)
         with open(c.path("body"), "w") as f:
             f.write(text)
         rclone("copyto", "--ignore-times", c.path("body"), f"{remote}/k.txt")

@@ -41,7 +41,7 @@ def job(c):
     with c.step(f"back up {c.count()} files and a big one, locked for a day", needed=True):
         rclone("copy", source, remote, "--transfers", "8")
         c.every_object_has("x-amz-object-lock-mode: COMPLIANCE", "x-amz-server-side-encryption: AES256")
-    # S3's times are whole seconds.
+    # The time for rclone is rounded down to a whole second.
     time.sleep(1)
     backed_up = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime())
     time.sleep(1)

@@ -122,8 +122,7 @@ def read_bucket(s3: Any) -> dict[Version, dict[str, Any]]:
         for entry in page.get("Versions", []) + page.get("DeleteMarkers", []):
             version = (entry["Key"], entry["VersionId"])
             true(version not in found, f"{version} is listed twice")
-            # Only replicas are listed with milliseconds.
-            modified = entry["LastModified"].replace(microsecond=0)
+            modified = entry["LastModified"]
             found[version] = {"position": len(found), "latest": entry["IsLatest"], "modified": modified, "content": MARKER}
             if "ETag" in entry:
                 read = s3.get_object(**reference(version))

@@ -70,7 +70,7 @@ final class ListXml {
     private static void contents(
             XmlWriter out, ObjectInfo object, UnaryOperator<String> encode, Optional<Owners.Owner> owner) {
         out.key("Key", encode.apply(object.key().text()));
-        out.element("LastModified", lastModified(object, false));
+        out.element("LastModified", lastModified(object));
         out.etag(object.etag());
         checksum(out, object);
         out.element("Size", Long.toString(object.size()));
@@ -79,11 +79,12 @@ final class ListXml {
     }
 
     /**
-     * Formats the modification time. An imported version keeps its milliseconds. Otherwise, sync tools would consider it
+     * Formats the time of a current object in whole seconds, because {@code aws s3 sync --exact-timestamps} compares it
+     * with that of a downloaded file. An imported version keeps its milliseconds. Otherwise, sync tools would consider it
      * older than its source, and would copy it again.
      */
-    private static String lastModified(ObjectInfo object, boolean detailed) {
-        return detailed || object.provenance().isPresent()
+    private static String lastModified(ObjectInfo object) {
+        return object.provenance().isPresent()
                 ? XmlWriter.isoWithMillis(object.lastModified())
                 : XmlWriter.iso(object.lastModified());
     }
@@ -95,7 +96,7 @@ final class ListXml {
         });
     }
 
-    /** @param detailed true to add the milliseconds, provenance, tags and locks that an import compares */
+    /** @param detailed true to add the provenance, tags and locks that an import compares */
     static byte[] versions(VersionsQuery query, VersionListing listing, Owners.Resolver owners, boolean detailed) {
         return XmlWriter.document("ListVersionsResult", out -> {
             UnaryOperator<String> encode = XmlWriter.encoder(query.urlEncoded());
@@ -129,7 +130,8 @@ final class ListXml {
         out.key("Key", encode.apply(version.key().text()));
         out.element("VersionId", version.versionId().toString());
         out.element("IsLatest", Boolean.toString(version.mark().latest()));
-        out.element("LastModified", lastModified(version, detailed));
+        // Clients that restore an earlier state order and select the versions by this time.
+        out.element("LastModified", XmlWriter.isoWithMillis(version.lastModified()));
         if (!marker) {
             out.etag(version.etag());
             checksum(out, version);

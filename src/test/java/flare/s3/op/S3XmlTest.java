@@ -14,6 +14,7 @@ import flare.model.ObjectAttributes;
 import flare.model.ObjectInfo;
 import flare.model.ObjectKey;
 import flare.object.ObjectService.Listing;
+import flare.object.ObjectService.VersionListing;
 import flare.s3.MemoryObjectService;
 import flare.s3.TestPort;
 import flare.s3.wire.ErrorMapping;
@@ -93,6 +94,24 @@ class S3XmlTest {
     void listingV1MatchesItsGoldenFile() throws IOException {
         ListQuery query = query(ListQuery.Version.V1, "/object?prefix=a%20&marker=a");
         assertGolden("list-v1.xml", ListXml.listing(query, page("a b"), OWNERS, (out, object) -> {}));
+    }
+
+    @Test
+    void listsMillisecondsForVersionsButNotForObjects() {
+        Instant time = Instant.parse("2026-01-02T03:04:05.678Z");
+        List<ObjectInfo> one = List.of(new ObjectInfo(ObjectKey.of("a"), 1, 0, "e", time, ObjectAttributes.NONE));
+        VersionsQuery query =
+                VersionsQuery.parse(query(ListQuery.Version.V1, "/object").bucket(), RawTarget.parse("/object"), 10);
+
+        byte[] versions = ListXml.versions(query, new VersionListing(one, List.of(), Optional.empty()), OWNERS, false);
+        byte[] objects = ListXml.listing(
+                query(ListQuery.Version.V1, "/object"),
+                new Listing(one, List.of(), Optional.empty()),
+                OWNERS,
+                (out, object) -> {});
+
+        assertThat(versions).asString(StandardCharsets.UTF_8).contains("T03:04:05.678Z<");
+        assertThat(objects).asString(StandardCharsets.UTF_8).contains("T03:04:05.000Z<");
     }
 
     @Test
