@@ -4,13 +4,13 @@ import java.time.Instant;
 import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeParseException;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import javax.xml.stream.Location;
 
 /**
@@ -69,6 +69,9 @@ record Version2Claim(
     /** The parameters of listings, and of mc's check for object lock, which no client signs. */
     private static final Pattern UNSIGNED_IN_READS = Pattern.compile(
             "prefix|delimiter|(.*-)?marker|max-.*|encoding-type|list-type|continuation-token|start-after|fetch-owner|metadata|object-lock");
+
+    /** An HTTP token (RFC 9110 section 5.6.2) in lower case. */
+    private static final Pattern LOWER_CASE_TOKEN = Pattern.compile("[a-z0-9!#$%&'*+.^_`|~-]+");
 
     private static final String SCHEME = "AWS ";
 
@@ -154,10 +157,22 @@ record Version2Claim(
             if (value.chars().anyMatch(Character::isISOControl)) {
                 throw malformed("The parameter '" + name + "' contains control characters");
             }
+            if (isSigned(name) && containsSignedParameter(value)) {
+                throw malformed("The value of '" + name + "' looks like several parameters. Use Signature Version 4");
+            }
             if (STANDARD_HEADERS.contains(name) && !request.values(name).equals(List.of(value))) {
                 throw malformed("The header " + name + " must be '" + value + "', as specified in the URL");
             }
         }
+    }
+
+    /** Values are signed without encoding, so {@code a=1%26versionId%3D2} has the signature of {@code a=1&versionId=2}. */
+    private static boolean containsSignedParameter(String value) {
+        return Stream.of(value.split("&", -1)).skip(1).anyMatch(pair -> isSigned(pair.split("=", 2)[0]));
+    }
+
+    private static boolean isSigned(String name) {
+        return SIGNED_PARAMETERS.contains(name) || SIGNED_IN_HEADER.contains(name);
     }
 
     /**
@@ -209,7 +224,7 @@ record Version2Claim(
     /** MinIO's clients send {@code ?location=} with a header that signs {@code ?location}. */
     private String signedQuery(QueryText query) {
         String text = query.names().stream()
-                .filter(name -> SIGNED_PARAMETERS.contains(name) || SIGNED_IN_HEADER.contains(name))
+                .filter(Version2Claim::isSigned)
                 .sorted()
                 .map(name -> query.hasValue(name)
                                 && (location == Location.QUERY
@@ -229,10 +244,11 @@ record Version2Claim(
 
     /**
      * Returns true for an {@code x-amz-*} name in lower case, which is how all clients write it. If other spellings
-     * were accepted, one parameter could appear twice with different values.
+     * were accepted, one parameter could appear twice with different values. A name with a colon or a line feed could
+     * stand for several lines of the string to sign.
      */
     private static boolean isAmz(String name) {
-        return name.startsWith(AMZ_PREFIX) && name.equals(name.toLowerCase(Locale.ROOT));
+        return name.startsWith(AMZ_PREFIX) && LOWER_CASE_TOKEN.matcher(name).matches();
     }
 
     /** Rejects signed chunks, because their signatures must chain from a Version 4 signature. */

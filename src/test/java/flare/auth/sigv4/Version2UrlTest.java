@@ -150,6 +150,21 @@ class Version2UrlTest {
                 .isEqualTo(SignatureFault.QUERY_MALFORMED);
     }
 
+    /** Each merged form has the same string to sign as the URL that boto3 signed. */
+    @Test
+    void rejectsSignedParametersThatWereMergedIntoOne() {
+        WireRequest inName = merged(PUT_WITH_HEADERS, "x-amz-acl=public-read&", "x-amz-acl:public-read%0A");
+        WireRequest inValue = merged(GET_CHANGED, "&versionId=v", "%26versionId%3Dv");
+        for (WireRequest request : List.of(inName, inValue)) {
+            assertThat(faultOf(() -> Examples.verify(request, EXPIRES))).isEqualTo(SignatureFault.QUERY_MALFORMED);
+        }
+    }
+
+    private static WireRequest merged(WireRequest request, String separate, String merged) {
+        return Examples.withTarget(
+                request, request.method(), request.rawPath(), request.rawQuery().replace(separate, merged));
+    }
+
     @Test
     void rejectsParameterInTwoSpellings() {
         WireRequest twice = asked("GET", "/b/k?" + BY + "s&Expires=1369353600&x-amz-acl=a&X-Amz-Acl=b");
