@@ -214,6 +214,10 @@ class MinioBehaviorTest {
             Instant now = Instant.now();
 
             assertThat(sendVersion2(server, "PUT", bucket + "/key", "", now)).isEqualTo(200);
+            assertThat(sendVersion2(server, "PUT", bucket + "/key", "?x-id=PutObject", now))
+                    .isEqualTo(200);
+            assertThat(sendVersion2(server, "GET", "/", "?x-id=ListBuckets", now))
+                    .isEqualTo(200);
             assertThat(sendVersion2(server, "GET", bucket, "?prefix=k", now)).isEqualTo(200);
             assertThat(sendVersion2(server, "GET", bucket, "?policy", now)).isEqualTo(403);
             assertThat(sendVersion2(server, "DELETE", bucket, "?ownershipControls", now))

@@ -329,7 +329,12 @@ class SignedRequestTest {
         String signed = "GET /object/old?AWSAccessKeyId=" + KEY + "&Expires=" + expires + "&Signature="
                 + URLEncoder.encode(Base64.getEncoder().encodeToString(signature), StandardCharsets.UTF_8);
         assertThat(port.send(RawClient.head(signed)).body()).isEqualTo("x");
-        assertError(port.send(RawClient.head(signed + "&attributes")), 400, "AuthorizationQueryParametersError");
+        assertThat(port.send(RawClient.head(signed + "&v=3&v=4&x-id=GetObject")).body())
+                .isEqualTo("x");
+        for (String significant : new String[] {"&attributes", "&if-match=e", "&X-Amz-Checksum-Mode=ENABLED"}) {
+            assertError(port.send(RawClient.head(signed + significant)), 400, "AuthorizationQueryParametersError");
+        }
+        assertError(port.send(RawClient.head(signed + "&versionId=null")), 403, "SignatureDoesNotMatch");
         assertError(port.send(RawClient.head(signed.replace("old", "other"))), 403, "SignatureDoesNotMatch");
         assertError(
                 port.send(RawClient.head("GET /object/old?AWSAccessKeyId=a&Signature=b&Expires=1")),

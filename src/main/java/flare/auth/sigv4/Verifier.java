@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -63,11 +64,14 @@ public final class Verifier {
      * {@link SignatureRejectedException} if the signature is malformed, incomplete, duplicated or for another region.
      */
     public Optional<SignatureClaim> claim(WireRequest request) {
-        return claim(request, false);
+        return claim(request, false, name -> false);
     }
 
-    /** @param discovery true for a request that clients send before they know the region, and sign for us-east-1 */
-    public Optional<SignatureClaim> claim(WireRequest request, boolean discovery) {
+    /**
+     * @param discovery true for a request that clients send before they know the region, and sign for us-east-1
+     * @param isIgnored returns true for the name of a query parameter that has no effect on the request
+     */
+    public Optional<SignatureClaim> claim(WireRequest request, boolean discovery, Predicate<String> isIgnored) {
         QueryText query = QueryText.parse(request.rawQuery());
         boolean inHeader = request.has(AuthorizationHeader.NAME);
         boolean inQuery = PresignedQuery.isIn(query);
@@ -79,7 +83,7 @@ public final class Verifier {
                             + (inHeader ? "in the Authorization header and " : "twice ") + "in the query");
         }
         if (inHeader && rules.extensions().contains(Extension.VERSION_2_HEADERS) && Version2Claim.isInHeader(request)) {
-            return Optional.of(Version2Claim.parseHeader(request, query));
+            return Optional.of(Version2Claim.parseHeader(request, query, isIgnored));
         }
         if (inHeader) {
             // A body that is not empty then fails its verification.
@@ -101,7 +105,7 @@ public final class Verifier {
                     SignatureFault.UNSUPPORTED_SCHEME,
                     "This server does not accept URLs presigned with Signature Version 2. Use Signature Version 4");
         }
-        return version2 ? Optional.of(Version2Claim.parse(request, query)) : Optional.empty();
+        return version2 ? Optional.of(Version2Claim.parse(request, query, isIgnored)) : Optional.empty();
     }
 
     /**

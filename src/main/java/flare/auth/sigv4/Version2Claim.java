@@ -16,8 +16,8 @@ import javax.xml.stream.Location;
 /**
  * A signature of Version 2, in a presigned URL, which boto3 still generates by default, or in the Authorization header.
  * It covers the method, bucket, key, time, {@link #SIGNED_PARAMETERS} and all {@code x-amz-*} headers and parameters.
- * Other parameters are rejected, because anyone who has the request could add them. The exception is a listing that is
- * signed in the header. The host is not covered, except for a bucket name in it.
+ * Other parameters are rejected unless the operation ignores them, because anyone who has the request could add them.
+ * The exception is a listing that is signed in the header. The host is not covered, except for a bucket name in it.
  *
  * @param time the expiration time of a URL, or the time at which a header was signed
  * @see <a href="https://docs.aws.amazon.com/AmazonS3/latest/userguide/RESTAuthentication.html">Signing and
@@ -81,14 +81,14 @@ record Version2Claim(
         return query.has(ACCESS_KEY) || query.has(SIGNATURE);
     }
 
-    static Version2Claim parse(WireRequest request, QueryText query) {
+    static Version2Claim parse(WireRequest request, QueryText query, Predicate<String> isIgnored) {
         String accessKey = parameter(query, ACCESS_KEY);
         if (!AccessKeyId.isValid(accessKey)) {
             throw malformed(ACCESS_KEY + " is malformed");
         }
         Signature signature = Signature.of(parameter(query, SIGNATURE));
         Instant expires = time(parameter(query, EXPIRES));
-        checkParameters(request, query, Version2Claim::isCovered);
+        checkParameters(request, query, Version2Claim::isCovered, isIgnored);
         return new Version2Claim(
                 request, new AccessKeyId(accessKey), signature, Location.QUERY, expires, payload(request));
     }
@@ -98,7 +98,7 @@ record Version2Claim(
         return values.size() == 1 && values.get(0).startsWith(SCHEME);
     }
 
-    static Version2Claim parseHeader(WireRequest request, QueryText query) {
+    static Version2Claim parseHeader(WireRequest request, QueryText query, Predicate<String> isIgnored) {
         String fields = request.values(AuthorizationHeader.NAME)
                 .get(0)
                 .substring(SCHEME.length())
@@ -117,7 +117,7 @@ record Version2Claim(
                 query,
                 name -> isCovered(name)
                         || SIGNED_IN_HEADER.contains(name)
-                        || (reads && UNSIGNED_IN_READS.matcher(name).matches()));
+                        || (reads && UNSIGNED_IN_READS.matcher(name).matches()), isIgnored);
         return new Version2Claim(
                 request,
                 new AccessKeyId(fields.substring(0, colon)),
@@ -147,9 +147,12 @@ record Version2Claim(
         }
     }
 
-    private static void checkParameters(WireRequest request, QueryText query, Predicate<String> isAllowed) {
+    private static void checkParameters(WireRequest request, QueryText query, Predicate<String> isAllowed, Predicate<String> isIgnored) {
         for (String name : query.names()) {
             if (!isAllowed.test(name)) {
+                if (!isSigned(name) && isIgnored.test(name)) {
+                    continue;
+                }
                 throw malformed("Signature Version 2 does not cover the parameter '" + name
                         + "'. Use Signature Version 4 (in boto3: Config(signature_version='s3v4'))");
             }

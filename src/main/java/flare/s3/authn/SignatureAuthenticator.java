@@ -11,6 +11,7 @@ import flare.auth.sigv4.VerifiedRequest;
 import flare.auth.sigv4.Verifier;
 import flare.s3.route.BucketRoute;
 import flare.s3.route.Operation;
+import flare.s3.route.Router;
 import flare.s3.route.ServiceRoute;
 import flare.s3.wire.RequestBody;
 import flare.s3.wire.RequestContent;
@@ -44,7 +45,7 @@ public final class SignatureAuthenticator implements Authenticator {
         try {
             boolean discovery =
                     operation.route() == BucketRoute.GET_LOCATION || operation.route() == ServiceRoute.LIST_BUCKETS;
-            Optional<SignatureClaim> claim = verifier.claim(WireHead.of(head, body), discovery);
+            Optional<SignatureClaim> claim = verifier.claim(WireHead.of(head, body), discovery, name -> Router.isIgnored(operation.route(), name));
             if (claim.isEmpty() && operation.route() == BucketRoute.POST_OBJECT) {
                 // A POST form carries its signature in its fields, so ignore any payload hash in the headers.
                 return CompletableFuture.completedFuture(

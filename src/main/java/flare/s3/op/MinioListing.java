@@ -6,6 +6,7 @@ import flare.model.ObjectExtras;
 import flare.model.ObjectInfo;
 import flare.s3.authz.RequestPermissions;
 import flare.s3.route.HeaderList;
+import flare.s3.route.Router;
 import flare.s3.wire.EncryptionHeaders;
 import flare.s3.wire.LockHeaders;
 import flare.s3.wire.TagSet;
@@ -51,7 +52,7 @@ final class MinioListing {
     }
 
     static boolean isRequested(RawTarget target) {
-        return target.parameter("metadata").orElse("").equals("true");
+        return target.parameter(Router.WITH_METADATA).orElse("").equals("true");
     }
 
     /** Writes everything that can change after a version is stored, so that an import needs no request per version. */

@@ -28,6 +28,9 @@ public final class Router {
      */
     private static final String EXTENSION_PREFIX = "x-";
 
+    /** MinIO's parameter that adds metadata to a listing. The route table omits it, because other listings ignore it. */
+    public static final String WITH_METADATA = "metadata";
+
     public static final String V2_ACCESS_KEY = "AWSAccessKeyId";
 
     /**
@@ -117,6 +120,13 @@ public final class Router {
             }
         }
         return route;
+    }
+
+    /** Returns true if a parameter of a request that has been routed successfully has no effect on the operation. */
+    public static boolean isIgnored(S3Route route, String parameter) {
+        return !route.rule().parameters().contains(parameter)
+                && !HeaderList.isHeader(parameter)
+                && !(route instanceof BucketRoute && parameter.equals(WITH_METADATA));
     }
 
     public static boolean isSigned(RawTarget target, Headers headers) {
