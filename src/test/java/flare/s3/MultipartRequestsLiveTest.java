@@ -120,6 +120,17 @@ class MultipartRequestsLiveTest {
     }
 
     @Test
+    void namesBothKeysIfAPartNamesAnotherKmsKey() throws IOException {
+        String keyId = MODE + "-aws-kms-key-id";
+        String upload = create("/object/kms", MODE, "aws:kms");
+
+        RawClient.Response part = client.put(upload + "&partNumber=1", CONTENT, MODE, "aws:kms", keyId, "two");
+
+        assertError(part, 400, "InvalidArgument");
+        assertThat(element(part, "Message")).contains(keyId + ": two", "uses the KMS key");
+    }
+
+    @Test
     void listsAControlCharacterInUploadsAndVersionsAsAReference() throws IOException {
         ok(client.put("/control", ""));
         for (String path : new String[] {"/control/a%0Bb", "/control/ab"}) {

@@ -175,15 +175,25 @@ public final class EncryptionHeaders {
             actual = "is not encrypted";
         } else if (needsCustomerKey(upload)) {
             actual = "uses a customer key";
-        } else if (sent.get().equals(KMS) != name.isPresent() || (sentName.isPresent() && !sentName.equals(name))) {
+        } else if (sent.get().equals(KMS) != name.isPresent()) {
             actual = name.map(key -> "uses the KMS key '" + key + "'").orElse("uses SSE-S3");
+        } else if (sentName.isPresent() && !sentName.equals(name)) {
+            throw mismatch(
+                    headers,
+                    HeaderList.KMS_KEY,
+                    name.map(key -> "uses the KMS key '" + key + "'").orElse("uses SSE-S3"));
         } else {
             return;
         }
-        throw FlareException.ofArgument(
-                HeaderList.ENCRYPTION,
-                sent.get(),
-                "The request has " + HeaderList.ENCRYPTION + ": " + sent.get() + ", but the upload " + actual
+        throw mismatch(headers, HeaderList.ENCRYPTION, actual);
+    }
+
+    private static FlareException mismatch(Headers headers, String name, String actual) {
+        String sent = headers.first(name).orElseThrow().strip();
+        return FlareException.ofArgument(
+                name,
+                sent,
+                "The request has " + name + ": " + sent + ", but the upload " + actual
                         + ". Choose the encryption in CreateMultipartUpload");
     }
 
