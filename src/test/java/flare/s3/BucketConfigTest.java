@@ -7,6 +7,8 @@ import java.net.http.HttpResponse;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests bucket configurations and the options of CreateBucket and ListBuckets. */
 class BucketConfigTest {
@@ -203,5 +205,18 @@ class BucketConfigTest {
     private static void assertError(HttpResponse<String> response, int status, String code) {
         assertThat(response.body()).contains("<Code>" + code + "</Code>");
         assertThat(response.statusCode()).isEqualTo(status);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"SseKmsEncryptedObjects", "ReplicaModifications"})
+    void rejectsAReplicationRuleThatExcludesWhatIsAlwaysReplicated(String criterion) throws IOException {
+        String rules = "<ReplicationConfiguration><Role>west</Role><Rule><Status>Enabled</Status>"
+                + "<SourceSelectionCriteria><%1$s><Status>Disabled</Status></%1$s></SourceSelectionCriteria>"
+                + "<Destination><Bucket>arn:aws:s3:::copy</Bucket></Destination></Rule></ReplicationConfiguration>";
+
+        HttpResponse<String> response = put("/object?replication", rules.formatted(criterion));
+
+        assertError(response, 501, "NotImplemented");
+        assertThat(response.body()).contains(criterion);
     }
 }

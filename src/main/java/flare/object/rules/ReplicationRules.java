@@ -44,6 +44,12 @@ public record ReplicationRules(List<ReplicationRule> rules) {
         return ReplicationXml.parse(document);
     }
 
+    /** Like {@link #parse}, but also rejects elements that would not be applied. Stored documents can contain them. */
+    public static ReplicationRules parseNew(byte[] document) {
+        ReplicationXml.rejectExclusions(document);
+        return parse(document);
+    }
+
     public byte[] toXml() {
         return ReplicationXml.write(this);
     }

@@ -36,6 +36,24 @@ final class ReplicationXml {
         return new ReplicationRules(RuleList.parse(root.all("Rule"), "Replication rule", rule -> rule(rule, role)));
     }
 
+    /** Rejects a rule that excludes something that Flare always replicates. */
+    static void rejectExclusions(byte[] document) {
+        RuleList.parse(XmlElement.parse(document, ROOT, MAX_ELEMENTS).all("Rule"), "Replication rule", rule -> {
+            rule.child("SourceSelectionCriteria").ifPresent(criteria -> {
+                if (!option(criteria, "SseKmsEncryptedObjects").orElse(true)) {
+                    throw notImplemented(
+                            "Disabling SseKmsEncryptedObjects", "Use a Filter to leave out the encrypted objects");
+                }
+                if (!option(criteria, "ReplicaModifications").orElse(true)) {
+                    throw notImplemented(
+                            "Disabling ReplicaModifications",
+                            "Changes to the tags and lock of a replica are always replicated");
+                }
+            });
+            return rule;
+        });
+    }
+
     static byte[] write(ReplicationRules rules) {
         String list = rules.rules().stream().map(ReplicationXml::write).collect(Collectors.joining());
         return parent(ROOT, element("Role", ""), list).getBytes(StandardCharsets.UTF_8);

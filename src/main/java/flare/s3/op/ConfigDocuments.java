@@ -39,7 +39,7 @@ public final class ConfigDocuments {
             case "website" -> WebsiteConfig.normalize(document);
             case "notification" -> NotificationXml.normalize(document);
             case "replication" -> {
-                ReplicationRules.parse(document);
+                ReplicationRules.parseNew(document);
                 yield document;
             }
             case "policy" -> {

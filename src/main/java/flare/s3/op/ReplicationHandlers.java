@@ -44,7 +44,7 @@ public final class ReplicationHandlers {
 
     public CompletionStage<HttpResponse> put(BucketRef name, AuthorizedRequest request) {
         return bodies.read(request).thenCompose(document -> {
-            ReplicationRules rules = ReplicationRules.parse(document);
+            ReplicationRules rules = ReplicationRules.parseNew(document);
             return buckets.withBucket(name, bucket -> store(bucket, rules, new Document(document)))
                     .thenApply(done -> Responses.empty(200));
         });
