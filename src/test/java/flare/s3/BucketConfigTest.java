@@ -219,4 +219,25 @@ class BucketConfigTest {
         assertError(response, 501, "NotImplemented");
         assertThat(response.body()).contains(criterion);
     }
+
+    @Test
+    void deniesAnonymousRequestsWhileTheRequesterPays() throws IOException {
+        try (UsersPort server = new UsersPort()) {
+            String bucket = server.bucketOf(server.root);
+            String other = server.bucketOf(server.root);
+            String payer = "<RequestPaymentConfiguration><Payer>%s</Payer></RequestPaymentConfiguration>";
+            server.root.put(bucket + "/key");
+            server.root.send("PUT", bucket + "?policy", UsersPort.policy(bucket, "Allow", "'*'", "s3:GetObject", ""));
+            server.root.send("PUT", other + "?policy", UsersPort.policy(other, "Allow", "'*'", "s3:PutObject", ""));
+
+            server.root.send("PUT", bucket + "?requestPayment", payer.formatted("Requester"));
+            assertThat(server.nobody.get(bucket + "/key")).isEqualTo(403);
+            assertThat(server.nobody.status("PUT", other + "/copy", "", "x-amz-copy-source", bucket + "/key"))
+                    .isEqualTo(403);
+            assertThat(server.bob.get(bucket + "/key")).isEqualTo(200);
+
+            server.root.send("PUT", bucket + "?requestPayment", payer.formatted("BucketOwner"));
+            assertThat(server.nobody.get(bucket + "/key")).isEqualTo(200);
+        }
+    }
 }

@@ -28,6 +28,7 @@ import flare.s3.route.S3Route;
 import flare.s3.wire.ReplicaHeaders;
 import flare.s3.wire.S3Errors;
 import flare.s3.wire.S3Request;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -112,11 +113,25 @@ final class BucketAuthorization {
         if (caller.isUnlimitedRoot()) {
             return CompletableFuture.completedFuture(RequestPermissions.ALL.withBucket(bucket));
         }
+        requirePayer();
         Optional<ReplicaHeader> replica = ReplicaHeaders.of(head.headers());
         return replica.isPresent() && operation instanceof Operation.OfObject target
                 ? permitReplica(target.key(), replica.get().replica())
                         .thenCompose(allowed -> permitOperation(operation, head))
                 : permitOperation(operation, head);
+    }
+
+    /** As in S3, a bucket in which the requester pays allows no anonymous requests. */
+    private void requirePayer() {
+        if (caller.isAnonymous()
+                && bucket.document(BucketInfo.DocumentKind.REQUEST_PAYMENT)
+                        .filter(document -> new String(document, StandardCharsets.UTF_8).contains(">Requester<"))
+                        .isPresent()) {
+            throw new FlareException(
+                    Fault.ACCESS_DENIED,
+                    "Access denied: anonymous requests are not allowed while the payer of bucket " + name()
+                            + " is Requester. Sign the request, or set the payer to BucketOwner");
+        }
     }
 
     /** Checks the permissions that a replica write needs in addition to those of its operation (invariant RP2). */
@@ -201,6 +216,7 @@ final class BucketAuthorization {
         if (caller.isUnlimitedRoot()) {
             return CompletableFuture.completedFuture(new SourceGrant(RequestPermissions.ANY_VERSION, Map.of()));
         }
+        requirePayer();
         boolean version = source.version().isPresent();
         VersionRef object = new VersionRef(BucketRef.of(bucket), source.key(), source.version());
         RequestContext target = withVersionKey(source.version());
