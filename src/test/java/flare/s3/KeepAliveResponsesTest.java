@@ -27,7 +27,9 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.apache.pekko.actor.ActorSystem;
+import org.apache.pekko.http.javadsl.model.HttpHeader;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 import org.apache.pekko.stream.SystemMaterializer;
 import org.apache.pekko.stream.javadsl.Sink;
 import org.awaitility.Awaitility;
@@ -55,6 +57,8 @@ class KeepAliveResponsesTest {
     private final KeepAliveResponses responses = new KeepAliveResponses(
             Duration.ofMillis(30), SystemMaterializer.get(system).materializer());
     private final CompletableFuture<HttpResponse> work = new CompletableFuture<>();
+    private final CompletableFuture<List<HttpHeader>> earlyHeaders =
+            CompletableFuture.completedFuture(List.of(RawHeader.create("x-early", "1")));
 
     @AfterAll
     static void stop() {
@@ -66,7 +70,10 @@ class KeepAliveResponsesTest {
     }
 
     private HttpResponse response() throws Exception {
-        return responses.respond(REQUEST, work).toCompletableFuture().get(10, TimeUnit.SECONDS);
+        return responses
+                .respond(REQUEST, work, () -> earlyHeaders)
+                .toCompletableFuture()
+                .get(10, TimeUnit.SECONDS);
     }
 
     @Test
@@ -75,7 +82,7 @@ class KeepAliveResponsesTest {
         assertThat(response().entity().isStrict()).isTrue();
         CompletableFuture<HttpResponse> assertError = new CompletableFuture<>();
         assertError.completeExceptionally(new FlareException(Fault.NO_SUCH_UPLOAD, "gone"));
-        assertThat(responses.respond(REQUEST, assertError).toCompletableFuture())
+        assertThat(responses.respond(REQUEST, assertError, () -> earlyHeaders).toCompletableFuture())
                 .isCompletedExceptionally();
     }
 
@@ -83,6 +90,7 @@ class KeepAliveResponsesTest {
     void sendsWhiteSpaceUntilDocumentIsReady() throws Exception {
         HttpResponse begun = response();
         assertThat(begun.status().intValue()).isEqualTo(200);
+        assertThat(begun.getHeader("x-early")).isPresent();
         List<String> pieces = pieces(begun, () -> work.complete(done()));
         assertThat(pieces.get(0)).startsWith("<?xml").endsWith("?>");
         assertThat(pieces.get(1)).isBlank();

@@ -23,6 +23,7 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -177,10 +178,11 @@ public final class MemoryObjectService implements ObjectService {
     @Override
     public CompletionStage<Copied> copy(CopyRequest request) {
         copyCalls.incrementAndGet();
+        Stored source = objects.get(request.source().key());
         if (copies.isPresent()) {
+            request.source().check().accept(Objects.requireNonNull(source).info());
             return copies.get();
         }
-        Stored source = objects.get(request.source().key());
         if (source == null) {
             return failed(Fault.NO_SUCH_KEY);
         }

@@ -117,7 +117,8 @@ record Version2Claim(
                 query,
                 name -> isCovered(name)
                         || SIGNED_IN_HEADER.contains(name)
-                        || (reads && UNSIGNED_IN_READS.matcher(name).matches()), isIgnored);
+                        || (reads && UNSIGNED_IN_READS.matcher(name).matches()),
+                isIgnored);
         return new Version2Claim(
                 request,
                 new AccessKeyId(fields.substring(0, colon)),
@@ -147,7 +148,8 @@ record Version2Claim(
         }
     }
 
-    private static void checkParameters(WireRequest request, QueryText query, Predicate<String> isAllowed, Predicate<String> isIgnored) {
+    private static void checkParameters(
+            WireRequest request, QueryText query, Predicate<String> isAllowed, Predicate<String> isIgnored) {
         for (String name : query.names()) {
             if (!isAllowed.test(name)) {
                 if (!isSigned(name) && isIgnored.test(name)) {

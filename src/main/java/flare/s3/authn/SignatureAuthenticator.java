@@ -45,7 +45,8 @@ public final class SignatureAuthenticator implements Authenticator {
         try {
             boolean discovery =
                     operation.route() == BucketRoute.GET_LOCATION || operation.route() == ServiceRoute.LIST_BUCKETS;
-            Optional<SignatureClaim> claim = verifier.claim(WireHead.of(head, body), discovery, name -> Router.isIgnored(operation.route(), name));
+            Optional<SignatureClaim> claim = verifier.claim(
+                    WireHead.of(head, body), discovery, name -> Router.isIgnored(operation.route(), name));
             if (claim.isEmpty() && operation.route() == BucketRoute.POST_OBJECT) {
                 // A POST form carries its signature in its fields, so ignore any payload hash in the headers.
                 return CompletableFuture.completedFuture(

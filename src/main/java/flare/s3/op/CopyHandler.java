@@ -88,19 +88,23 @@ public final class CopyHandler {
         // Copying an object onto itself must change something. As in S3, specifying a storage class or encryption
         // counts as a change, even if the value stays the same.
         boolean changes = replaces || headers.has(HeaderList.STORAGE_CLASS) || sourceKey.isPresent();
-        BiFunction<BucketInfo, BucketInfo, CompletionStage<Copied>> copying =
-                (from, to) -> objects.copy(new ObjectService.CopyRequest(
-                        toServiceSource(from, source, checkSource, sourceKey),
-                        bucket,
-                        key,
-                        attributes,
-                        tags,
-                        algorithm,
-                        options.owner(),
-                        Optional.of(options.acl().orElse(Acl.DEFAULT).text()),
-                        options.lock(),
-                        objects.encryptionDefaults().choose(to, encryption),
-                        options.condition()));
+        CopyHeaders early = new CopyHeaders();
+        BiFunction<BucketInfo, BucketInfo, CompletionStage<Copied>> copying = (from, to) -> {
+            Optional<Encryption> chosen = objects.encryptionDefaults().choose(to, encryption);
+            Consumer<ObjectInfo> check = checkSource.andThen(info -> early.set(info, encryptionHeaders(chosen, info)));
+            return objects.copy(new ObjectService.CopyRequest(
+                    toServiceSource(from, source, check, sourceKey),
+                    bucket,
+                    key,
+                    attributes,
+                    tags,
+                    algorithm,
+                    options.owner(),
+                    Optional.of(options.acl().orElse(Acl.DEFAULT).text()),
+                    options.lock(),
+                    chosen,
+                    options.condition()));
+        };
         CompletionStage<HttpResponse> copied = buckets.withBucket(bucket, to -> {
             if (ontoItself
                     && !changes
@@ -124,7 +128,13 @@ public final class CopyHandler {
                         return lifecycles.withExpiration(response, BucketRef.of(to), result.copy());
                     });
         });
-        return keepAlive.respond(request.head(), copied);
+        return keepAlive.respond(request.head(), copied, early::send);
+    }
+
+    /** A copy of an encrypted source uses SSE-S3 unless another encryption was chosen. */
+    private static List<HttpHeader> encryptionHeaders(Optional<Encryption> chosen, ObjectInfo source) {
+        return EncryptionHeaders.responseHeaders(
+                chosen.or(() -> source.extras().encryption().map(any -> Encryption.SSE_S3)));
     }
 
     private static UnaryOperator<ObjectAttributes> replacing(ObjectAttributes attributes) {

@@ -11,6 +11,7 @@ import flare.model.Fault;
 import flare.model.FlareException;
 import flare.model.ObjectAttributes;
 import flare.model.ObjectExtras;
+import flare.model.ObjectInfo;
 import flare.model.ObjectKey;
 import flare.model.Origin;
 import flare.model.PartInfo;
@@ -44,7 +45,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.apache.pekko.http.javadsl.model.HttpHeader;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 
 public final class MultipartHandlers {
@@ -140,14 +143,15 @@ public final class MultipartHandlers {
         Optional<CustomerKey> customerKey = customerKey(request);
         Optional<CustomerKey> sourceKey = EncryptionHeaders.sourceKey(headers, origin);
         BucketRef sourceBucket = request.permissions().bucket(source.bucket());
+        CopyHeaders early = new CopyHeaders();
+        Consumer<ObjectInfo> check = CopyHandler.sourceCheck(request).andThen(info -> early.set(info, List.of()));
         CompletionStage<HttpResponse> response = buckets.withBucket(
                         sourceBucket,
                         from -> matchingUpload(bucket, key, request)
                                 .thenCompose(upload -> uploads.copyPart(new MultipartService.CopyPartRequest(
                                         upload,
                                         number,
-                                        CopyHandler.toServiceSource(
-                                                from, source, CopyHandler.sourceCheck(request), sourceKey),
+                                        CopyHandler.toServiceSource(from, source, check, sourceKey),
                                         info -> range.map(bytes -> bytes.within(info.size())),
                                         customerKey))))
                 .thenApply(copied -> {
@@ -156,7 +160,21 @@ public final class MultipartHandlers {
                             .addHeaders(CopyHandler.sourceVersion(copied.source()))
                             .addHeaders(EncryptionHeaders.responseHeaders(copied.encryption(), customerKey));
                 });
-        return keepAlive.respond(request.head(), response);
+        return keepAlive.respond(
+                request.head(),
+                response,
+                () -> encryptionHeaders(bucket, key, request)
+                        .thenCompose(ofUpload -> early.send()
+                                .thenApply(ofSource -> Stream.concat(ofSource.stream(), ofUpload.stream())
+                                        .toList())));
+    }
+
+    private CompletionStage<List<HttpHeader>> encryptionHeaders(
+            BucketRef bucket, ObjectKey key, AuthorizedRequest request) {
+        return uploadRef(bucket, key, request)
+                .thenCompose(uploads::find)
+                .thenApply(upload ->
+                        EncryptionHeaders.responseHeaders(upload.extras().encryption(), customerKey(request)));
     }
 
     public CompletionStage<HttpResponse> complete(BucketRef bucket, ObjectKey key, AuthorizedRequest request) {
@@ -189,7 +207,7 @@ public final class MultipartHandlers {
                                 .addHeaders(EncryptionHeaders.responseHeaders(stored, customerKey));
                         return lifecycles.withExpiration(response, bucket, stored);
                     });
-            return keepAlive.respond(request.head(), completed);
+            return keepAlive.respond(request.head(), completed, () -> encryptionHeaders(bucket, key, request));
         });
     }
 

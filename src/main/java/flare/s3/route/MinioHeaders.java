@@ -43,7 +43,8 @@ final class MinioHeaders {
     static boolean isAccepted(String name, String value, S3Route route) {
         if (name.equals(FORCE_DELETE)) {
             // DeleteBucket either removes the bucket or reports that it is not empty.
-            return route == BucketRoute.DELETE_BUCKET || OFF.contains(value.strip().toLowerCase(Locale.ROOT));
+            return route == BucketRoute.DELETE_BUCKET
+                    || OFF.contains(value.strip().toLowerCase(Locale.ROOT));
         }
         return HARMLESS.contains(name);
     }

@@ -56,7 +56,8 @@ public final class Router {
             return new Operation.OfPreflight(ofBucket ? PreflightRoute.OF_BUCKET : PreflightRoute.OF_OBJECT, name);
         }
         String key = slash < 0 ? "" : PercentCode.decodePath(path.substring(slash + 1));
-        MinioHeaders.rejectPathInArchive(key.isEmpty() ? target.parameter("prefix").orElse("") : key, headers);
+        MinioHeaders.rejectPathInArchive(
+                key.isEmpty() ? target.parameter("prefix").orElse("") : key, headers);
         return key.isEmpty()
                 ? new Operation.OfBucket(select(BucketRoute.values(), method, target, headers), name)
                 : new Operation.OfObject(

@@ -4,11 +4,14 @@ import flare.http.Timeouts;
 import flare.model.FlareException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 import org.apache.pekko.http.javadsl.model.HttpEntities;
 import org.apache.pekko.http.javadsl.model.HttpEntity;
+import org.apache.pekko.http.javadsl.model.HttpHeader;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.MediaTypes;
 import org.apache.pekko.stream.Materializer;
@@ -40,9 +43,29 @@ public final class KeepAliveResponses {
         this.materializer = materializer;
     }
 
-    /** @param work the operation; its response must have a strict XML entity */
-    public CompletionStage<HttpResponse> respond(S3Request request, CompletionStage<HttpResponse> work) {
-        return Timeouts.within(interval, work, () -> startStreaming(request, work), materializer.system());
+    /**
+     * @param work the operation; its response must have a strict XML entity
+     * @param earlyHeaders returns the headers that do not depend on the result. It is called only for a slow operation,
+     *     whose status waits for these headers. If they fail, the client gets the operation's normal response.
+     */
+    public CompletionStage<HttpResponse> respond(
+            S3Request request,
+            CompletionStage<HttpResponse> work,
+            Supplier<CompletionStage<List<HttpHeader>>> earlyHeaders) {
+        CompletionStage<Boolean> slow =
+                Timeouts.within(interval, work.thenApply(done -> false), () -> true, materializer.system());
+        return slow.thenCompose(isSlow -> {
+            if (!isSlow) {
+                return work;
+            }
+            CompletableFuture<Optional<List<HttpHeader>>> known = new CompletableFuture<>();
+            work.whenComplete((response, failure) -> known.complete(Optional.empty()));
+            earlyHeaders.get().whenComplete((headers, failure) -> known.complete(Optional.ofNullable(headers)));
+            return known.thenCompose(headers -> headers.isEmpty()
+                    ? work
+                    : CompletableFuture.completedFuture(
+                            startStreaming(request, work).addHeaders(headers.get())));
+        });
     }
 
     private HttpResponse startStreaming(S3Request request, CompletionStage<HttpResponse> work) {
