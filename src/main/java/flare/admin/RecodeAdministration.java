@@ -7,12 +7,12 @@ import flare.metadata.Command;
 import flare.metadata.CommitLimit;
 import flare.metadata.FeatureLevel;
 import flare.metadata.Query;
+import flare.metadata.RecodeBackups;
 import flare.metadata.RecodeProgress;
 import flare.metadata.WorkerCursor;
 import flare.model.Fault;
 import flare.model.FlareException;
 import flare.model.layout.Coding;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -24,12 +24,6 @@ import org.slf4j.LoggerFactory;
 public final class RecodeAdministration {
 
     private static final Logger LOG = LoggerFactory.getLogger(RecodeAdministration.class);
-
-    /**
-     * The key under which the cursor of {@link WorkerCursor#RECODE_BACKUP} stores its start number as of the last
-     * export.
-     */
-    private static final String EXPORTED = "exported";
 
     private final MetadataReader reader;
 
@@ -78,7 +72,7 @@ public final class RecodeAdministration {
                             RecodeProgress.of(
                                     worker.join(),
                                     settings.flatMap(current -> current.coding().scheme())),
-                            isExportNeeded(backup.join()),
+                            RecodeBackups.of(backup.join()).isExportNeeded(),
                             settings.flatMap(
                                     current -> RecodeAdvice.of(current, stripes.join(), space.join(), counts.join())));
                 });
@@ -119,27 +113,21 @@ public final class RecodeAdministration {
         return progress.phase() == RecodeProgress.Phase.COUNTING ? "counting" : "running";
     }
 
-    private static boolean isExportNeeded(Query.WorkerState backup) {
-        return backup.started() > backup.cursor().number(EXPORTED);
-    }
-
     /**
      * Returns a callback that records a completed metadata export. Wait for the callback before opening the export, and
      * call it when the export is complete. Neither this method nor the callback fails, because an export must also work
      * while the metadata is read-only.
      */
     public CompletionStage<Supplier<CompletionStage<?>>> beforeExport() {
-        return reader.read(new Query.GetWorker(WorkerCursor.RECODE_BACKUP))
-                .handle((backup, failure) -> () -> failure == null && isExportNeeded(backup)
-                        ? recordExport(backup.started())
+        return reader.read(RecodeBackups.QUERY)
+                .thenApply(RecodeBackups::of)
+                .handle((backups, failure) -> () -> failure == null && backups.isExportNeeded()
+                        ? recordExport(backups)
                         : CompletableFuture.completedFuture(null));
     }
 
-    private CompletionStage<?> recordExport(long lastRecoded) {
-        Command.SaveCursor save = new Command.SaveCursor(
-                WorkerCursor.RECODE_BACKUP,
-                new WorkerCursor("", Map.of(EXPORTED, lastRecoded)),
-                reader.metadata().status().term());
+    private CompletionStage<?> recordExport(RecodeBackups backups) {
+        Command.SaveCursor save = backups.record(true, reader.metadata().status().term());
         return CommitLimit.submit(reader.metadata(), reader.timeout(), save).exceptionally(failure -> {
             LOG.warn(
                     "Cannot record the metadata export, so the status will keep asking for a new export: {}",

@@ -18,7 +18,7 @@ import picocli.CommandLine.Option;
         mixinStandardHelpOptions = true,
         description = {
             "Rewrite stored objects in the current coding scheme, or as copies if coding is off.",
-            "Objects stay readable and do not change. Metadata backups made before a recode cannot restore the recoded objects."
+            "Objects stay readable and do not change. The old data is kept until a newer metadata backup exists."
         },
         footerHeading = "%nExamples:%n",
         footer = {
@@ -40,7 +40,7 @@ final class RecodeCommand extends CommandGroup {
             mixinStandardHelpOptions = true,
             description = {
                 "Start recoding.",
-                "Metadata backups made before a recode cannot restore the recoded objects, so export the metadata afterward."
+                "Flare backs up the metadata afterward, and then frees the old data. If you make your own backups, export a new one."
             })
     int start(
             @Mixin AdminConnection server,

@@ -269,6 +269,9 @@ public sealed interface Query<R> {
     /** Lists the blobs that have no references but whose copies have not all been marked FREED yet. */
     record ListDeadBlobs(int limit) implements Query<List<BlobId>> {}
 
+    /** Lists either the dead blobs that recoding has replaced, or the other ones. May scan all dead blobs. */
+    record FindDeadBlobs(boolean replaced, int limit) implements Query<List<BlobId>> {}
+
     /** Lists a node's FREED rows in chunk order. */
     record ListFreed(NodeId node, Optional<ChunkId> after, int limit) implements Query<List<Command.FreedCopy>> {}
 

@@ -48,9 +48,6 @@ public record WorkerCursor(String position, Map<String, Long> numbers) {
     /** The name of a flag that is paused until a new store with {@code flare.disks} has its voters and its coding. */
     public static final String NEW_STORE = "new-store";
 
-    /** The name of a flag that is paused if the store makes metadata backups by default. */
-    public static final String DEFAULT_BACKUPS = "default-backups";
-
     /** The name of a flag that is paused if the store was created with all of MinIO's behavior. */
     public static final String MINIO_STORE = "minio-store";
 

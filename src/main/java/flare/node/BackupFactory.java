@@ -2,6 +2,7 @@ package flare.node;
 
 import flare.admin.doctor.BackupCheck;
 import flare.admin.doctor.Check;
+import flare.background.worker.BlockingMetadata;
 import flare.config.BackupSettings;
 import flare.config.Settings;
 import flare.metadata.PeerIds;
@@ -35,14 +36,14 @@ record BackupFactory(Settings settings, Optional<DiskSet> disks, OpenedMetadata 
         }
         boolean isOn = backup.schedule() == BackupSettings.Schedule.ALWAYS
                 || backup.dir().isPresent()
-                || opened.initial().backsUpByDefault();
-        Optional<BackupSchedule> schedule = isOn ? Optional.of(schedule(cluster, shutdown)) : Optional.empty();
-        return isOn || settings.node().hasSeveralDisks()
+                || settings.node().hasSeveralDisks();
+        BackupSchedule schedule = schedule(cluster, isOn, shutdown);
+        return isOn
                 ? Optional.of(new BackupCheck(schedule, backup.interval(), InstantSource.system()))
                 : Optional.empty();
     }
 
-    private BackupSchedule schedule(UUID cluster, ShutdownStack shutdown) {
+    private BackupSchedule schedule(UUID cluster, boolean isOn, ShutdownStack shutdown) {
         String owner = cluster.toString().substring(0, 8) + "-"
                 + PeerIds.processOf(opened.metadata().status().peer());
         double reserve = settings.data().reserve() + FREE_SHARE;
@@ -57,8 +58,12 @@ record BackupFactory(Settings settings, Optional<DiskSet> disks, OpenedMetadata 
                 1000,
                 Math.min(CHECK_INTERVAL.toMillis(), settings.backup().interval().toMillis()));
         thread.execute(schedule::refresh);
-        var unused =
-                thread.scheduleWithFixedDelay(schedule::runIfDue, periodMillis, periodMillis, TimeUnit.MILLISECONDS);
+        if (isOn) {
+            var unused =
+                    thread.scheduleWithFixedDelay(schedule::runIfDue, periodMillis, periodMillis, TimeUnit.MILLISECONDS);
+        }
+        BlockingMetadata metadata = new BlockingMetadata(opened.metadata(), settings.repair().callTimeout());
+        new OutdatedBackups(metadata, schedule, isOn, thread).start();
         shutdown.add("metadata backups", () -> {
             thread.shutdownNow();
             DaemonThreads.stop(thread, "A metadata backup");

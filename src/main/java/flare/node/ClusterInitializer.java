@@ -34,7 +34,6 @@ final class ClusterInitializer {
             boolean created,
             boolean incomplete,
             boolean restored,
-            boolean backsUpByDefault,
             boolean createdForMinio,
             boolean hadRootCredentials,
             boolean upgradedByRestore) {
@@ -87,8 +86,6 @@ final class ClusterInitializer {
                 && requests.retry(() -> markIfNew(WorkerCursor.NEW_STORE))
                 && requests.retry(() -> metadata.read(new Query.GetCounts())).objects() == 0;
         boolean restored = usesDisks && isFlagSet(WorkerCursor.RESTORED_STORE);
-        boolean backsUpByDefault =
-                settings.node().hasSeveralDisks() && requests.retry(() -> markIfNew(WorkerCursor.DEFAULT_BACKUPS));
         boolean createdForMinio = settings.s3().minioCompatible() == MinioBehavior.Choice.AUTO
                 && requests.retry(() -> markIfNew(WorkerCursor.MINIO_STORE));
         UUID proposed = UUID.randomUUID();
@@ -99,7 +96,6 @@ final class ClusterInitializer {
                 state.clusterId().equals(proposed),
                 incomplete,
                 restored,
-                backsUpByDefault,
                 createdForMinio,
                 isFlagSet(RootCredentialsFlag.NAME),
                 isFlagSet(WorkerCursor.RESTORED_UPGRADE));

@@ -522,6 +522,27 @@ class RecodeTest extends RecodeFixture {
         assertThat(worker.step()).isEqualTo(new Worker.Step.Busy(LARGE * 3L / 2));
     }
 
+    @Test
+    void waitsUntilTheReplacedBlobsAreFreedOnceTheyUseTooMuchSpace() {
+        for (int object = 0; object < 40; object++) {
+            put("key" + object, 300_000);
+        }
+        space = new DiskSpace(8_000_000, 100_000_000, 0, 0, "");
+        flare.withCoding(SCHEME);
+        start();
+        for (int steps = 0; steps < 50 && progress().obstacle() == Obstacle.NONE; steps++) {
+            worker.step();
+        }
+        int before = rewrites();
+        worker.step();
+
+        assertThat(progress().obstacle()).isEqualTo(Obstacle.BACKUP);
+        assertThat(rewrites()).isEqualTo(before).isBetween(1, 39);
+        reclaim();
+        worker.step();
+        assertThat(rewrites()).isGreaterThan(before);
+    }
+
     private void assertWaits(Obstacle obstacle) {
         assertThat(worker.step()).isInstanceOf(Worker.Step.Idle.class);
         assertThat(progress().obstacle()).isEqualTo(obstacle);

@@ -5,7 +5,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
@@ -15,13 +14,12 @@ public final class BackupCheck implements Check {
     private static final String SUBJECT = "metadata";
     private static final String REMEDY = "Check flare.backup.dir and the free space (docs/backup.md)";
 
-    private final Optional<BackupSchedule> schedule;
+    private final BackupSchedule schedule;
     private final Duration interval;
     private final InstantSource clock;
     private final Instant started;
 
-    /** @param schedule empty if the store makes no backups */
-    public BackupCheck(Optional<BackupSchedule> schedule, Duration interval, InstantSource clock) {
+    public BackupCheck(BackupSchedule schedule, Duration interval, InstantSource clock) {
         this.schedule = schedule;
         this.interval = interval;
         this.clock = clock;
@@ -35,16 +33,7 @@ public final class BackupCheck implements Check {
 
     @Override
     public CompletionStage<List<Finding>> run() {
-        return CompletableFuture.completedStage(
-                List.of(
-                        schedule.map(BackupSchedule::state)
-                                .map(this::judge)
-                                .orElseGet(
-                                        () -> Finding.warn(
-                                                NAME,
-                                                SUBJECT,
-                                                "no backups are scheduled",
-                                                "Restart with FLARE_BACKUP=always, or with FLARE_BACKUP=never if you export the metadata yourself"))));
+        return CompletableFuture.completedStage(List.of(judge(schedule.state())));
     }
 
     private Finding judge(BackupSchedule.State state) {

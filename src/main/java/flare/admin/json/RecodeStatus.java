@@ -41,7 +41,8 @@ public record RecodeStatus(
 
     /** Returns the warning for {@link #exportNeeded}. */
     public String exportWarning() {
-        return "metadata backups made before the recode cannot restore the recoded objects. Run 'flare metadata export FILE' "
-                + (inProgress() ? "when the recode has ended" : "to make a new backup");
+        return "metadata backups made before the recode need the old data, which Flare keeps until a newer backup exists."
+                + " If you make your own backups, run 'flare metadata export FILE' "
+                + (inProgress() ? "when the recode has ended or waits for a backup" : "now");
     }
 }

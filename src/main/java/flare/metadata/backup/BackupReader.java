@@ -57,6 +57,11 @@ public final class BackupReader {
         return new BackupReader(in, target).read();
     }
 
+    /** Reads only the header, and does not verify the rest. */
+    static BackupHeader readHeader(InputStream in) throws IOException {
+        return new BackupReader(in, DISCARD).readHeader();
+    }
+
     private BackupReport read() throws IOException {
         BackupHeader header = readHeader();
         target.header(header);

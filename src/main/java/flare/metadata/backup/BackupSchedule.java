@@ -32,7 +32,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes a metadata backup when the newest one is older than the interval, and then deletes the oldest ones. The files
+ * Writes a metadata backup when the newest one is older than the interval or on request, and then deletes the oldest ones. The files
  * are its only state. It never touches the backups of another cluster or process in the same directory.
  */
 public final class BackupSchedule {
@@ -66,6 +66,8 @@ public final class BackupSchedule {
     private final Supplier<BackupSource> export;
     private final InstantSource clock;
     private final String prefix;
+    private Optional<Stored> indexed = Optional.empty();
+    private long indexedLogIndex;
     private volatile State state = new State(Optional.empty(), Optional.empty());
 
     public BackupSchedule(
@@ -87,24 +89,66 @@ public final class BackupSchedule {
         state = new State(newest(list(destination.directories().get())), Optional.empty());
     }
 
+    /** Returns the last log index in the newest backup, or 0 if there is no readable backup. */
+    public long newestLogIndex() {
+        Optional<Stored> newest = state.newest();
+        if (newest.isEmpty()) {
+            return 0;
+        }
+        if (!newest.equals(indexed)) {
+            try (InputStream in = Files.newInputStream(newest.get().file())) {
+                indexedLogIndex = BackupReader.readHeader(in).index();
+                indexed = newest;
+            } catch (IOException e) {
+                LOG.debug("Cannot read the header of {}", newest.get().file(), e);
+                return 0;
+            }
+        }
+        return indexedLogIndex;
+    }
+
     /** Writes a backup if one is due. Blocks, and must not run concurrently. */
     public void runIfDue() {
+        run(false);
+    }
+
+    /** Like {@link #runIfDue}, but ignores the interval. */
+    public void runNow() {
+        run(true);
+    }
+
+    private void run(boolean requested) {
         try {
             List<Path> directories = destination.directories().get();
             List<Stored> stored = list(directories);
-            if (newest(stored)
-                    .filter(last -> last.time().plus(settings.interval()).isAfter(clock.instant()))
-                    .isEmpty()) {
-                LOG.info("Backed up the metadata to {}", writeToAny(directories, stored));
-                for (Stored old : stored.subList(0, Math.max(0, stored.size() + 1 - settings.keep()))) {
-                    Files.deleteIfExists(old.file());
-                }
+            if (requested
+                    || newest(stored)
+                            .filter(last -> last.time().plus(settings.interval()).isAfter(clock.instant()))
+                            .isEmpty()) {
+                Path written = writeToAny(directories, stored);
+                indexed = Optional.empty();
+                LOG.info("Backed up the metadata to {}", written);
+                prune(stored.stream().filter(old -> !old.file().equals(written)).toList(), requested);
             }
             refresh();
         } catch (IOException e) {
             report(IoReason.of(e));
         } catch (RuntimeException e) {
             report(FlareException.rootMessage(e));
+        }
+    }
+
+    /** A requested backup replaces the previous requested one, so that a series of them does not push out the daily ones. */
+    private void prune(List<Stored> older, boolean requested) throws IOException {
+        List<Stored> kept = new ArrayList<>(older);
+        int last = kept.size() - 1;
+        if (requested
+                && last > 0
+                && kept.get(last - 1).time().plus(settings.interval()).isAfter(kept.get(last).time())) {
+            Files.deleteIfExists(kept.remove(last).file());
+        }
+        for (Stored old : kept.subList(0, Math.max(0, kept.size() + 1 - settings.keep()))) {
+            Files.deleteIfExists(old.file());
         }
     }
 
@@ -170,6 +214,8 @@ public final class BackupSchedule {
                         options,
                         PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"))));
                 BackupSource source = export.get()) {
+            // An operator's export must not fail because of a backup that can be repeated.
+            source.allowPreemption();
             for (Optional<byte[]> piece = source.next(); piece.isPresent(); piece = source.next()) {
                 if (disk.getUsableSpace() < destination.reserve() * disk.getTotalSpace()) {
                     throw new IOException("the disk of " + file.getParent() + " has too little free space");

@@ -49,6 +49,7 @@ public final class BackupSource implements Closeable {
     private final List<FileDigest> digests = new ArrayList<>();
     private @Nullable OpenFile open;
     private boolean ended;
+    private volatile boolean preemptible;
 
     /**
      * @param directory the directory to back up, which must contain only the metadata's data files
@@ -72,6 +73,15 @@ public final class BackupSource implements Closeable {
 
     public boolean begun() {
         return begun.get();
+    }
+
+    /** Lets another export abort this one. */
+    void allowPreemption() {
+        preemptible = true;
+    }
+
+    public boolean isPreemptible() {
+        return preemptible;
     }
 
     public boolean closed() {

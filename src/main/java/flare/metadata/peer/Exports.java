@@ -24,10 +24,10 @@ final class Exports implements Closeable {
         this.nanoTime = nanoTime;
     }
 
-    /** Starts an export. Throws SLOW_DOWN if another export is open and has not been abandoned. */
+    /** Starts an export. Throws SLOW_DOWN if another export is open, unless that one is abandoned or preemptible. */
     synchronized BackupSource begin(Supplier<BackupSource> exporter) {
         BackupSource before = current;
-        if (before != null && !before.closed() && !isAbandoned(before)) {
+        if (before != null && !before.closed() && !before.isPreemptible() && !isAbandoned(before)) {
             throw new FlareException(
                     Fault.SLOW_DOWN,
                     "Another metadata export is in progress. Wait for it to finish, or stop the "

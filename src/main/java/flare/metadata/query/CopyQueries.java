@@ -32,6 +32,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiFunction;
+import java.util.function.Predicate;
 
 /** Runs queries about chunks and their copies on one snapshot. The cost of each is proportional to its result. */
 final class CopyQueries {
@@ -40,7 +41,8 @@ final class CopyQueries {
             .onQuery(Query.ListChunks.class, CopyQueries::readableChunks)
             .onQuery(Query.ScanChunks.class, CopyQueries::scan)
             .onQuery(Query.GetStripe.class, CopyQueries::stripe)
-            .onQuery(Query.ListDeadBlobs.class, (queries, query) -> queries.dead(query.limit()))
+            .onQuery(Query.ListDeadBlobs.class, (queries, query) -> queries.dead(query.limit(), blob -> true))
+            .onQuery(Query.FindDeadBlobs.class, CopyQueries::findDead)
             .onQuery(Query.ListFreed.class, CopyQueries::freed)
             .onQuery(Query.FindFreed.class, CopyQueries::findFreed)
             .onQuery(Query.ListPending.class, CopyQueries::pending)
@@ -122,12 +124,22 @@ final class CopyQueries {
         return EntryBatch.parse(Family.CHUNK, row, ChunkRow.parser());
     }
 
-    private List<BlobId> dead(int limit) {
+    private List<BlobId> findDead(Query.FindDeadBlobs find) {
+        return dead(find.limit(), id -> {
+            BlobRow blob = rows.read(Family.BLOB, Keys.blob(id), BlobRow.parser());
+            return (blob != null && blob.hasSuccessor()) == find.replaced();
+        });
+    }
+
+    private List<BlobId> dead(int limit, Predicate<BlobId> filter) {
         checkLimit(limit);
         List<BlobId> dead = new ArrayList<>();
         try (RowScan scan = rows.scan(Family.DEAD, Keys.FIRST, Keys.LAST)) {
             while (dead.size() < limit && scan.next()) {
-                dead.add(Keys.blobOf(scan.key()));
+                BlobId blob = Keys.blobOf(scan.key());
+                if (filter.test(blob)) {
+                    dead.add(blob);
+                }
             }
         }
         return dead;

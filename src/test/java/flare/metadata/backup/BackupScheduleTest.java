@@ -79,15 +79,32 @@ class BackupScheduleTest {
         assertThat(root.resolve("a")).doesNotExist();
     }
 
+    @Test
+    void requestedBackupsDoNotPushOutTheDailyOne() throws IOException {
+        run("node1", 0);
+        for (int request = 0; request < 3; request++) {
+            now = now.plusSeconds(1);
+            schedule("node1", 0).runNow();
+        }
+
+        assertThat(backups())
+                .map(name -> name.substring(name.lastIndexOf('T')))
+                .containsExactlyInAnyOrder("T000000Z.tar", "T000003Z.tar");
+    }
+
     private BackupSchedule.State run(String owner, double reserve) {
-        BackupSchedule schedule = new BackupSchedule(
+        BackupSchedule schedule = schedule(owner, reserve);
+        schedule.runIfDue();
+        return schedule.state();
+    }
+
+    private BackupSchedule schedule(String owner, double reserve) {
+        return new BackupSchedule(
                 new BackupSettings(BackupSettings.Schedule.AUTO, Optional.empty(), Duration.ofDays(1), 2),
                 new BackupSchedule.Destination(
                         () -> List.of(root.resolve("a/backups"), root.resolve("b/backups")), owner, reserve),
                 this::export,
                 () -> now);
-        schedule.runIfDue();
-        return schedule.state();
     }
 
     private BackupSource export() {

@@ -155,6 +155,12 @@ final class ModelQueries {
                     .map(Map.Entry::getKey)
                     .limit(list.limit())
                     .toList();
+        } else if (query instanceof Query.FindDeadBlobs find) {
+            return state.blobs.all.entrySet().stream()
+                    .filter(entry -> isDead(entry.getValue()) && (entry.getValue().successor != null) == find.replaced())
+                    .map(Map.Entry::getKey)
+                    .limit(find.limit())
+                    .toList();
         } else if (query instanceof Query.ListFreed list) {
             return state.copies.freed.entrySet().stream()
                     .filter(entry -> entry.getKey().node().equals(list.node()))

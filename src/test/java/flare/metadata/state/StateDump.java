@@ -53,6 +53,8 @@ final class StateDump {
                 new Query.ListBucketSpace("bucket0", 1),
                 new Query.ListBucketSpace("", ALL),
                 new Query.ListDeadBlobs(ALL),
+                new Query.FindDeadBlobs(true, ALL),
+                new Query.FindDeadBlobs(false, ALL),
                 new Query.ListPending(ALL),
                 new Query.GetWorker(WorkerCursor.RECODE_BACKUP),
                 new Query.ScanSlices(Query.SlicePosition.START, ALL),

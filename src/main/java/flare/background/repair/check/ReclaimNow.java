@@ -8,6 +8,7 @@ import flare.data.DataNodeException;
 import flare.data.DataNodes;
 import flare.metadata.Command;
 import flare.metadata.Query;
+import flare.metadata.RecodeBackups;
 import flare.model.FlareException;
 import flare.model.NodeState;
 import flare.model.text.Plurals;
@@ -150,7 +151,11 @@ public final class ReclaimNow {
     private List<String> unreclaimed() {
         List<String> remains = new ArrayList<>();
         if (!metadata.read(new Query.ListDeadBlobs(1)).isEmpty()) {
-            remains.add("some unreferenced blobs have not been freed yet");
+            remains.add(
+                    RecodeBackups.of(metadata.read(RecodeBackups.QUERY)).needsOldBlobs()
+                            ? "the newest metadata backup needs the data that recoding has replaced. With"
+                                    + " FLARE_BACKUP=never, or if backups fail, run 'flare metadata export FILE'"
+                            : "some unreferenced blobs have not been freed yet");
         }
         if (!metadata.read(new Query.ListPending(1)).isEmpty()) {
             remains.add("some copies are still being created");

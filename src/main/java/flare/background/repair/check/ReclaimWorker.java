@@ -8,6 +8,7 @@ import flare.data.DataNodes;
 import flare.metadata.Command;
 import flare.metadata.CopyStatus;
 import flare.metadata.Query;
+import flare.metadata.RecodeBackups;
 import flare.model.BlobId;
 import flare.model.ChunkId;
 import flare.model.FlareException;
@@ -37,6 +38,7 @@ import java.util.stream.IntStream;
  * once no reader can be using it, that is, once every live session's read mark has passed the log index at which the
  * copy was freed (invariant I13). The FREED row is cleared only when the node confirms the deletion (invariant I12), so
  * the rows of a node that is down or has a failed disk are kept. {@link KeptCopies} postpones deletions during a rebuild.
+ * Blobs that recoding has replaced are kept for as long as the newest metadata backup needs them (invariant E15).
  */
 public class ReclaimWorker implements Worker {
 
@@ -141,6 +143,10 @@ public class ReclaimWorker implements Worker {
     /** Frees the chunks of a batch of dead blobs. Returns true if anything changed. */
     private boolean freeDeadBlobs() {
         List<BlobId> dead = metadata.read(new Query.ListDeadBlobs(settings.batch()));
+        // Read the state of the backups second, so that it reflects the replacement of every listed blob.
+        if (!dead.isEmpty() && RecodeBackups.of(metadata.read(RecodeBackups.QUERY)).needsOldBlobs()) {
+            dead = metadata.read(new Query.FindDeadBlobs(false, settings.batch()));
+        }
         boolean changed = !dead.equals(lastDead);
         lastDead = dead;
         // The commands share one log entry, which is applied as a unit, so divide the batch size among them.

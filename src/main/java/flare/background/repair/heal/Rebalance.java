@@ -82,6 +82,11 @@ public final class Rebalance {
                 && stored.cursor().number(RETURNS) == returns;
     }
 
+    /** Returns true if the moves after the latest change of the nodes are complete. */
+    public static boolean hasFinished(Query.WorkerState stored) {
+        return stored.cursor().number(BALANCED) == latestRequest(stored);
+    }
+
     private static RebalanceReport report(
             Query.WorkerState stored, long returns, Optional<Strategy> strategy, List<Query.NodeUsage> usages) {
         RebalancePlan plan = plan(strategy.orElse(Strategy.ROUND_ROBIN), usages, node -> true);

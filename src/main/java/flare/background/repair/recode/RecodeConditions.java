@@ -40,12 +40,20 @@ public final class RecodeConditions {
     /** The same share for a recode that uses more space permanently. */
     private static final double FREE_SHARE_WHEN_GROWING = 0.1;
 
+    /** The share of the free space that recoding may use before it waits for a backup to release the replaced blobs. */
+    private static final double KEPT_SHARE = 0.2;
+
+    /** The number of replaced blobs with the same effect. Each step of reclaim has to skip all of them. */
+    private static final long MAX_KEPT_BLOBS = 50_000;
+
     private final BlockingMetadata metadata;
     private final Supplier<List<NodeView>> nodes;
     private final LongSupplier repaired;
     private final RepairSettings settings;
     private final LongSupplier nanoTime;
 
+    private long keptBytes;
+    private boolean awaitsBackup;
     private long lastRepaired;
     private OptionalLong repairActiveNanos = OptionalLong.empty();
 
@@ -76,6 +84,9 @@ public final class RecodeConditions {
         if (!hasEnoughNodes(cluster)) {
             return Obstacle.NODES;
         }
+        if (mustAwaitBackup()) {
+            return Obstacle.BACKUP;
+        }
         long nodeBytes =
                 batch.bytes() / cluster.coding().scheme().map(Coding::data).orElse(1);
         double freeShare = batch.needsMoreSpace(cluster) ? FREE_SHARE_WHEN_GROWING : FREE_SHARE;
@@ -84,6 +95,26 @@ public final class RecodeConditions {
                 .filter(node -> hasSpace(node.space(), nodeBytes, freeShare))
                 .toList();
         return canWrite(cluster, withSpace) ? Obstacle.NONE : Obstacle.SPACE;
+    }
+
+    /** Accounts for the disk space of new blobs whose predecessors stay until the next backup. */
+    void onRewritten(long diskBytes) {
+        keptBytes += diskBytes;
+    }
+
+    /** Once it waits, recoding continues only after all replaced blobs are freed. The next switch would keep them again. */
+    private boolean mustAwaitBackup() {
+        long freeBytes = nodes.get().stream()
+                .filter(NodeView::usable)
+                .mapToLong(node -> Math.max(0, node.space().freeBytes() - node.space().reserveBytes()))
+                .sum();
+        if (awaitsBackup
+                || keptBytes > KEPT_SHARE * freeBytes
+                || metadata.read(new Query.GetCounts()).deadBlobs() > MAX_KEPT_BLOBS) {
+            awaitsBackup = !metadata.read(new Query.FindDeadBlobs(true, 1)).isEmpty();
+            keptBytes = 0;
+        }
+        return awaitsBackup;
     }
 
     boolean hasEnoughNodes(ClusterSettings cluster) {

@@ -39,8 +39,8 @@ import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 
 /**
- * Rewrites the blobs of all versions that are not stored in the current scheme (invariant E7). It runs only after an
- * operator has started it. Each step rewrites a few blobs, switches their slices, and saves its position. Repeating a step
+ * Rewrites the blobs of all versions that are not stored in the current scheme (invariant E7). It runs only after it
+ * has been started. Each step rewrites a few blobs, switches their slices, and saves its position. Repeating a step
  * is harmless, because the metadata shows which blobs already have a successor.
  */
 public final class RecodeWorker implements Worker {
@@ -201,6 +201,7 @@ public final class RecodeWorker implements Worker {
                 .filter(slice -> !failures.containsKey(slice.latest()))
                 .toList());
         doneBytes += bytes;
+        services.conditions().onRewritten((long) (bytes * spaceFactor));
         long now = nanoTime.getAsLong();
         Optional<Query.SlicePosition> retry = recordFailures(batch, failures);
         progress = progress.plusDone(bytes, Duration.ofNanos(now - startNanos)).movedTo(retry.or(batch::next));

@@ -1,0 +1,128 @@
+package flare.node;
+
+import flare.background.repair.heal.Rebalance;
+import flare.background.worker.BlockingMetadata;
+import flare.metadata.Query;
+import flare.metadata.RecodeBackups;
+import flare.metadata.RecodeProgress;
+import flare.metadata.WorkerCursor;
+import flare.metadata.backup.BackupSchedule;
+import flare.metadata.codec.EntryCodec;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Replaces this process's newest backup when the data of live objects is no longer where that backup records it: after
+ * a recode, and after the moves that follow a change of the nodes. A backup after a recode also releases the replaced
+ * blobs (invariant E15). All work runs on the thread of the schedule.
+ */
+final class OutdatedBackups {
+    private static final Logger LOG = LoggerFactory.getLogger(OutdatedBackups.class);
+    private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
+
+    /** The pause after a failed backup is this many times its duration, and at least this many poll intervals. */
+    private static final int BACKOFF_FACTOR = 10;
+
+    private final BlockingMetadata metadata;
+    private final BackupSchedule schedule;
+    private final boolean isScheduled;
+    private final ScheduledExecutorService thread;
+    private final Runnable wake;
+    private boolean sawMoves;
+
+    /** @param isScheduled false if the store makes no periodic backups */
+    OutdatedBackups(
+            BlockingMetadata metadata, BackupSchedule schedule, boolean isScheduled, ScheduledExecutorService thread) {
+        this.metadata = metadata;
+        this.schedule = schedule;
+        this.isScheduled = isScheduled;
+        this.thread = thread;
+        this.wake = () -> pollAfter(Duration.ZERO);
+    }
+
+    void start() {
+        pollAfter(POLL_INTERVAL);
+    }
+
+    private void pollAfter(Duration pause) {
+        try {
+            var unused = thread.schedule(this::poll, pause.toMillis(), TimeUnit.MILLISECONDS);
+        } catch (RejectedExecutionException e) {
+            LOG.debug("The backups have stopped", e);
+        }
+    }
+
+    private void poll() {
+        long startNanos = System.nanoTime();
+        boolean succeeded;
+        try {
+            // Restored metadata must not push out the backups before an operator has checked it.
+            succeeded = metadata.readLocal(new Query.GetWorker(WorkerCursor.RECLAIM)).paused()
+                    || (coverRecode() && coverMoves());
+        } catch (RuntimeException e) {
+            LOG.debug("Cannot check whether the newest backup is outdated", e);
+            succeeded = false;
+        }
+        Duration elapsed = Duration.ofNanos(System.nanoTime() - startNanos);
+        if (!succeeded) {
+            pollAfter(elapsed.plus(POLL_INTERVAL).multipliedBy(BACKOFF_FACTOR));
+        } else if (!metadata.changes().trySleep(wake, elapsed)) {
+            pollAfter(POLL_INTERVAL);
+        }
+    }
+
+    /** Returns false if a backup has failed. */
+    private boolean coverRecode() {
+        RecodeBackups backups = RecodeBackups.of(metadata.readLocal(RecodeBackups.QUERY));
+        if (backups.recoded() == 0 || !(isScheduled || backups.needsOldBlobs())) {
+            return true;
+        }
+        // During a recode, follow only a backup that another process or an operator has made.
+        long needed = isRecoding() ? backups.saved() : backups.recoded();
+        if (!contains(needed) && !backUp()) {
+            return false;
+        }
+        if (contains(backups.recoded()) && (isScheduled ? backups.isExportNeeded() : backups.needsOldBlobs())) {
+            metadata.submit(backups.record(isScheduled, metadata.term()));
+        }
+        return true;
+    }
+
+    private boolean isRecoding() {
+        Query.WorkerState worker = metadata.readLocal(new Query.GetWorker(WorkerCursor.RECODE));
+        RecodeProgress progress = RecodeProgress.of(worker, Optional.empty());
+        return !worker.paused()
+                && progress.phase() != RecodeProgress.Phase.DONE
+                && progress.obstacle() == RecodeProgress.Obstacle.NONE;
+    }
+
+    /** Returns false if a backup has failed. */
+    private boolean coverMoves() {
+        if (!isScheduled || schedule.state().newest().isEmpty()) {
+            return true;
+        }
+        Query.WorkerState rebalance = metadata.readLocal(new Query.GetWorker(WorkerCursor.REBALANCE));
+        if (!Rebalance.hasFinished(rebalance)) {
+            sawMoves = true;
+        } else if (sawMoves || !contains(rebalance.started())) {
+            sawMoves = !backUp();
+            return !sawMoves;
+        }
+        return true;
+    }
+
+    /** Returns true if the newest backup contains the command that has assigned a worker's start number. */
+    private boolean contains(long startNumber) {
+        return schedule.newestLogIndex() >= startNumber / EntryCodec.MAX_COMMANDS;
+    }
+
+    private boolean backUp() {
+        schedule.runNow();
+        return schedule.state().problem().isEmpty();
+    }
+}
