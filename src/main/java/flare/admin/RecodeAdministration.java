@@ -127,7 +127,8 @@ public final class RecodeAdministration {
     }
 
     private CompletionStage<?> recordExport(RecodeBackups backups) {
-        Command.SaveCursor save = backups.record(true, reader.metadata().status().term());
+        Command.SaveCursor save =
+                backups.record(true, reader.metadata().status().term());
         return CommitLimit.submit(reader.metadata(), reader.timeout(), save).exceptionally(failure -> {
             LOG.warn(
                     "Cannot record the metadata export, so the status will keep asking for a new export: {}",

@@ -309,6 +309,7 @@ final class MetadataCommand extends CommandGroup {
                         + ". Copy the encryption-key file that contains it to " + directory
                         + ", unless it is a static key");
             }
+            RecoverCommand.printMissingData(imported, out);
             RecoverCommand.printNextSteps(out);
         }
         out.flush();

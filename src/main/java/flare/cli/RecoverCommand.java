@@ -4,6 +4,7 @@ import flare.cli.common.CommandFailedException;
 import flare.cli.common.ExitCode;
 import flare.config.InvalidSettingException;
 import flare.config.UncheckedSettings;
+import flare.metadata.peer.MetadataImport;
 import flare.metadata.peer.MetadataRecovery;
 import flare.metadata.peer.StoppedDisks;
 import flare.util.io.IoReason;
@@ -126,7 +127,15 @@ final class RecoverCommand implements Runnable {
         out.println("Recovered the metadata up to log entry "
                 + replaced.imported().backup().header().index() + " to " + replaced.directory() + " as peer "
                 + replaced.imported().peer() + ", epoch " + replaced.imported().epoch());
+        printMissingData(replaced.imported(), out);
         out.println(LOSS);
+    }
+
+    static void printMissingData(MetadataImport.Imported imported, PrintWriter out) {
+        List<String> lines = imported.missingData();
+        for (int line = 0; line < lines.size(); line++) {
+            out.println((line == 0 ? "data      " : "          ") + lines.get(line));
+        }
     }
 
     /** Records a completed restore in {@code flare.data-dir}, or prints a warning if that is not possible. */

@@ -19,7 +19,8 @@ public record RecodeBackups(long recoded, long saved, long exported) {
 
     public static RecodeBackups of(Query.WorkerState state) {
         long exported = state.cursor().number(EXPORTED);
-        return new RecodeBackups(state.started(), Math.max(exported, state.cursor().number(SAVED)), exported);
+        return new RecodeBackups(
+                state.started(), Math.max(exported, state.cursor().number(SAVED)), exported);
     }
 
     /** Returns true if the newest backup may refer to replaced blobs, which must therefore stay on the disks. */

@@ -51,7 +51,8 @@ public record RecodeProgress(WorkerCursor cursor) {
         NODES("too few data nodes or zones are usable to write all shards or copies; see 'flare node list'"),
         SPACE("too few data nodes have free space; add disks or delete data"),
         RETRY("a rewrite failed and will be retried; 'flare status' shows the error"),
-        BACKUP("the replaced data is freed after the next metadata backup; with FLARE_BACKUP=never, or if backups fail, run 'flare metadata export FILE'");
+        BACKUP(
+                "the replaced data is freed after the next metadata backup; with FLARE_BACKUP=never, or if backups fail, run 'flare metadata export FILE'");
 
         private final String description;
 

@@ -59,10 +59,11 @@ record BackupFactory(Settings settings, Optional<DiskSet> disks, OpenedMetadata 
                 Math.min(CHECK_INTERVAL.toMillis(), settings.backup().interval().toMillis()));
         thread.execute(schedule::refresh);
         if (isOn) {
-            var unused =
-                    thread.scheduleWithFixedDelay(schedule::runIfDue, periodMillis, periodMillis, TimeUnit.MILLISECONDS);
+            var unused = thread.scheduleWithFixedDelay(
+                    schedule::runIfDue, periodMillis, periodMillis, TimeUnit.MILLISECONDS);
         }
-        BlockingMetadata metadata = new BlockingMetadata(opened.metadata(), settings.repair().callTimeout());
+        BlockingMetadata metadata =
+                new BlockingMetadata(opened.metadata(), settings.repair().callTimeout());
         new OutdatedBackups(metadata, schedule, isOn, thread).start();
         shutdown.add("metadata backups", () -> {
             thread.shutdownNow();

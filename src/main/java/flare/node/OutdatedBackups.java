@@ -62,7 +62,8 @@ final class OutdatedBackups {
         boolean succeeded;
         try {
             // Restored metadata must not push out the backups before an operator has checked it.
-            succeeded = metadata.readLocal(new Query.GetWorker(WorkerCursor.RECLAIM)).paused()
+            succeeded = metadata.readLocal(new Query.GetWorker(WorkerCursor.RECLAIM))
+                            .paused()
                     || (coverRecode() && coverMoves());
         } catch (RuntimeException e) {
             LOG.debug("Cannot check whether the newest backup is outdated", e);

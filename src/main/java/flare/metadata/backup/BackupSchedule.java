@@ -123,7 +123,8 @@ public final class BackupSchedule {
             List<Stored> stored = list(directories);
             if (requested
                     || newest(stored)
-                            .filter(last -> last.time().plus(settings.interval()).isAfter(clock.instant()))
+                            .filter(last ->
+                                    last.time().plus(settings.interval()).isAfter(clock.instant()))
                             .isEmpty()) {
                 Path written = writeToAny(directories, stored);
                 indexed = Optional.empty();
@@ -144,7 +145,10 @@ public final class BackupSchedule {
         int last = kept.size() - 1;
         if (requested
                 && last > 0
-                && kept.get(last - 1).time().plus(settings.interval()).isAfter(kept.get(last).time())) {
+                && kept.get(last - 1)
+                        .time()
+                        .plus(settings.interval())
+                        .isAfter(kept.get(last).time())) {
             Files.deleteIfExists(kept.remove(last).file());
         }
         for (Stored old : kept.subList(0, Math.max(0, kept.size() + 1 - settings.keep()))) {

@@ -73,6 +73,7 @@ public final class MetadataImport {
      * @param index the index of the snapshot after which the log continues
      * @param sessions number of sessions that were open in the backup and are now closed
      * @param fileKeys fingerprints of the keys (in encryption-key files) that encrypted objects need
+     * @param missingData the lines of a warning about objects whose data is not on the disks, or no lines
      * @param repaired null if no repair was requested
      */
     public record Imported(
@@ -82,9 +83,11 @@ public final class MetadataImport {
             long index,
             int sessions,
             List<String> fileKeys,
+            List<String> missingData,
             @Nullable Repaired repaired) {
         public Imported {
             fileKeys = List.copyOf(fileKeys);
+            missingData = List.copyOf(missingData);
         }
     }
 
@@ -103,6 +106,7 @@ public final class MetadataImport {
     private record Restored(
             Restore.Done restore,
             List<String> fileKeys,
+            List<String> missingData,
             @Nullable Repaired repaired) {}
 
     private final List<Path> nodeDirectories;
@@ -205,6 +209,7 @@ public final class MetadataImport {
                 restored.position().index(),
                 restored.sessions(),
                 result.fileKeys,
+                result.missingData,
                 result.repaired);
     }
 
@@ -279,7 +284,7 @@ public final class MetadataImport {
                     .map(MasterKey::fileKey)
                     .distinct()
                     .toList();
-            return new Restored(done, fileKeys, repaired);
+            return new Restored(done, fileKeys, new MissingData(state).check(nodeDirectories), repaired);
         }
     }
 

@@ -157,9 +157,12 @@ public final class StoppedDisks implements Closeable {
         MetadataImport.Imported imported;
         try {
             // A data directory has its nodes in subdirectories.
-            List<Path> nodes = disks.stream()
-                    .flatMap(disk -> Stream.of(disk, disk.resolve("data-1")))
-                    .toList();
+            List<Path> nodes = new ArrayList<>(disks);
+            for (Path disk : disks) {
+                for (int node = 1; Files.isDirectory(disk.resolve("data-" + node)); node++) {
+                    nodes.add(disk.resolve("data-" + node));
+                }
+            }
             imported = MetadataImport.run(backup, unpublished, nodes, peer, repair);
         } catch (IOException | RuntimeException e) {
             DurableFiles.deleteTree(unpublished);

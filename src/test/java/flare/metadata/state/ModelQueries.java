@@ -157,7 +157,8 @@ final class ModelQueries {
                     .toList();
         } else if (query instanceof Query.FindDeadBlobs find) {
             return state.blobs.all.entrySet().stream()
-                    .filter(entry -> isDead(entry.getValue()) && (entry.getValue().successor != null) == find.replaced())
+                    .filter(entry ->
+                            isDead(entry.getValue()) && (entry.getValue().successor != null) == find.replaced())
                     .map(Map.Entry::getKey)
                     .limit(find.limit())
                     .toList();

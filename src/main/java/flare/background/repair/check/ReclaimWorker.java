@@ -144,7 +144,8 @@ public class ReclaimWorker implements Worker {
     private boolean freeDeadBlobs() {
         List<BlobId> dead = metadata.read(new Query.ListDeadBlobs(settings.batch()));
         // Read the state of the backups second, so that it reflects the replacement of every listed blob.
-        if (!dead.isEmpty() && RecodeBackups.of(metadata.read(RecodeBackups.QUERY)).needsOldBlobs()) {
+        if (!dead.isEmpty()
+                && RecodeBackups.of(metadata.read(RecodeBackups.QUERY)).needsOldBlobs()) {
             dead = metadata.read(new Query.FindDeadBlobs(false, settings.batch()));
         }
         boolean changed = !dead.equals(lastDead);

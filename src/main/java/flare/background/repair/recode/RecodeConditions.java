@@ -106,7 +106,8 @@ public final class RecodeConditions {
     private boolean mustAwaitBackup() {
         long freeBytes = nodes.get().stream()
                 .filter(NodeView::usable)
-                .mapToLong(node -> Math.max(0, node.space().freeBytes() - node.space().reserveBytes()))
+                .mapToLong(node ->
+                        Math.max(0, node.space().freeBytes() - node.space().reserveBytes()))
                 .sum();
         if (awaitsBackup
                 || keptBytes > KEPT_SHARE * freeBytes
