@@ -79,6 +79,19 @@ class RenameRequestsTest {
     }
 
     @Test
+    void neverMistakesAnEncodedSpaceForAPlusSign() throws IOException {
+        server.alice.put(bucket + "/a%2Bb");
+
+        for (String source : new String[] {"a+b", bucket + "/a+b", bucket + "//a+b"}) {
+            assertThat(rename(source)).as(source).isEqualTo(400);
+        }
+        assertThat(rename(bucket + "/a%2Bb")).isEqualTo(200);
+
+        server.alice.put(bucket + "/c%2Bd");
+        assertThat(rename(bucket + "/c+d")).isEqualTo(200);
+    }
+
+    @Test
     void doesNotRevealAKeyThatTheCallerMayNotRead() throws IOException {
         server.alice.put(bucket + "/a%2520b");
         String deny =

@@ -109,11 +109,17 @@ public final class LeadingSlashes {
             return CompletableFuture.completedFuture(head);
         }
         ObjectKey sent = RenameSource.parse(head.headers(), bucket).key();
-        return resolve(bucket, sent)
-                .thenApply(key -> key.equals(sent)
-                        ? head
-                        : head.withHeaders(head.headers()
-                                .with(RenameSource.HEADER, new CopySource(bucket, key, Optional.empty()).header())));
+        boolean hasPlus =
+                head.headers().first(RenameSource.HEADER).orElseThrow().contains("+");
+        return resolve(bucket, sent).thenApply(key -> {
+            if (key.equals(sent)) {
+                return head;
+            }
+            String source = new CopySource(bucket, key, Optional.empty()).header();
+            // A plus sign that was ambiguous must stay so.
+            return head.withHeaders(
+                    head.headers().with(RenameSource.HEADER, hasPlus ? source.replace("%2B", "+") : source));
+        });
     }
 
     private CompletionStage<S3Request> resolveSource(S3Request head) {

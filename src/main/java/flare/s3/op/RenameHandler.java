@@ -81,7 +81,8 @@ public record RenameHandler(ObjectService objects) {
                                 RenameSource.HEADER,
                                 other,
                                 "The source could be the key '" + other + "' or '"
-                                        + source.key().text() + "'. Send /" + bucket.name() + "/KEY");
+                                        + source.key().text() + "'. Send /" + bucket.name()
+                                        + "/KEY, with %20 for a space and %2B for a plus sign");
                     }
                 });
     }

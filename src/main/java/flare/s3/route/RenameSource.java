@@ -43,11 +43,17 @@ public record RenameSource(ObjectKey key, List<String> otherMeanings) {
             throw FlareException.ofArgument(
                     HEADER, sent, HEADER + " must have the form /bucket/key and be URL-encoded");
         }
+        Stream<String> withPrefix = prefix.equals(full) ? Stream.empty() : Stream.of(text, sent);
+        // Encoders for queries write a space as a plus sign.
+        String spaced = decode(sent.replace("+", "%20"));
+        Stream<String> withSpaces = text.equals(decode(sent.replace("+", "%2B")))
+                ? Stream.of(spaced.substring(prefix.length()))
+                : Stream.empty();
         return new RenameSource(
                 ObjectKey.of(key),
-                Stream.of(text, sent)
+                Stream.concat(withPrefix, withSpaces)
                         .distinct()
-                        .filter(other -> !prefix.equals(full) && !other.equals(key))
+                        .filter(other -> !other.equals(key))
                         .filter(other -> other.getBytes(StandardCharsets.UTF_8).length <= ObjectKey.MAX_BYTES)
                         .toList());
     }
