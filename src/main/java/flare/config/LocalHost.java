@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** The name and the addresses of this machine. */
-interface LocalHost {
+public interface LocalHost {
 
     String name();
 

@@ -89,6 +89,12 @@ public interface BucketService {
     /** Stores or removes a document. Fails with INVALID_ARGUMENT if it exceeds the size limit of its kind. */
     CompletionStage<Void> setDocument(BucketId bucket, DocumentKind kind, Optional<byte[]> document);
 
+    /** Returns true if {@link #recordEndpoint} was called for the host on any API node. */
+    CompletionStage<Boolean> isEndpoint(String host);
+
+    /** Records permanently that a host name addresses the store and not a bucket. */
+    CompletionStage<?> recordEndpoint(String host);
+
     /** One page of buckets. {@code next} is the {@code after} value for the next page, or empty on the last page. */
     record BucketPage(List<BucketInfo> buckets, Optional<String> next) {}
 }

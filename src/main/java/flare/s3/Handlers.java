@@ -1,5 +1,7 @@
 package flare.s3;
 
+import flare.s3.op.VirtualHostCheck;
+import flare.s3.route.ServerNames;
 import flare.auth.iam.SessionIssuer;
 import flare.auth.oidc.WebIdentities;
 import flare.config.MinioBehavior;
@@ -68,6 +70,8 @@ final class Handlers {
     private final BucketConfigHandlers configs;
     private final UnsupportedConfigHandlers unsupported;
     private final Cors cors;
+    private final ServerNames names;
+    private final VirtualHostCheck virtualHosts;
     private final LeadingSlashes leadingSlashes;
     private final FirstBucket firstBucket;
     private final AttributesHandler attributes;
@@ -103,6 +107,8 @@ final class Handlers {
         this.service = services.objects();
         ObjectService objects = service;
 
+        this.names = new ServerNames(settings);
+        this.virtualHosts = new VirtualHostCheck(names, services.buckets());
         this.leadingSlashes = new LeadingSlashes(services.buckets());
         this.firstBucket = new FirstBucket(services, minio);
         Owners owners = new Owners(services.users(), settings.s3());
@@ -171,6 +177,14 @@ final class Handlers {
 
     Websites websites() {
         return websites;
+    }
+
+    ServerNames names() {
+        return names;
+    }
+
+    VirtualHostCheck virtualHosts() {
+        return virtualHosts;
     }
 
     LeadingSlashes leadingSlashes() {

@@ -312,12 +312,18 @@ public final class S3Endpoint implements Function<HttpRequest, CompletionStage<H
         return authenticator.authenticate(operation, head, exchange.body()).thenCompose(request -> {
             AuditIdentity.record(exchange.audit(), request.principal());
             amzHeaders.check(request.head().headers(), operation.route());
-            return handlers.leadingSlashes().resolve(operation, request.head()).thenCompose(resolved -> {
-                if (!resolved.operation().equals(operation)) {
-                    exchange.setOperation(resolved.operation(), settings.s3().region());
-                }
-                return authorizeAndHandle(exchange, resolved.operation(), request.withHead(resolved.head()));
-            });
+            return handlers.virtualHosts()
+                    .guard(operation, request, () -> resolveAndHandle(exchange, operation, request));
+        });
+    }
+
+    private CompletionStage<HttpResponse> resolveAndHandle(
+            Exchange exchange, Operation operation, AuthenticatedRequest request) {
+        return handlers.leadingSlashes().resolve(operation, request.head()).thenCompose(resolved -> {
+            if (!resolved.operation().equals(operation)) {
+                exchange.setOperation(resolved.operation(), settings.s3().region());
+            }
+            return authorizeAndHandle(exchange, resolved.operation(), request.withHead(resolved.head()));
         });
     }
 

@@ -41,6 +41,7 @@ public final class MemoryBucketService implements BucketService {
     private final ConcurrentSkipListMap<String, BucketInfo> buckets = new ConcurrentSkipListMap<>();
     private final Map<BucketId, LifecycleRules> lifecycles = new ConcurrentHashMap<>();
     private final Map<Map.Entry<BucketId, Purpose>, Document> storedRules = new ConcurrentHashMap<>();
+    private final Set<String> endpoints = ConcurrentHashMap.newKeySet();
     private final Supplier<List<String>> keys;
     private long lastId;
 
@@ -49,6 +50,16 @@ public final class MemoryBucketService implements BucketService {
     MemoryBucketService(Supplier<List<String>> keys) {
         this.keys = keys;
         add(new BucketName(FIRST), "", Map.of());
+    }
+
+    @Override
+    public CompletionStage<Boolean> isEndpoint(String host) {
+        return CompletableFuture.completedStage(endpoints.contains(host));
+    }
+
+    @Override
+    public CompletionStage<?> recordEndpoint(String host) {
+        return CompletableFuture.completedStage(endpoints.add(host));
     }
 
     boolean has(BucketName name) {

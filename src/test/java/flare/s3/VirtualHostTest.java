@@ -90,7 +90,7 @@ class VirtualHostTest {
 
     @ParameterizedTest
     @ValueSource(
-            strings = {"s3.example", "s3.example:8000", "photos.s3.example.org", "s3-example", "127.0.0.1", "[::1]:80"})
+            strings = {"s3.example", "s3.example:8000", "photos-s3.internal", "s3-example", "127.0.0.1", "[::1]:80"})
     void usesPathStyleForOtherHosts(String host) throws IOException {
         assertThat(ask("PUT", host, "/object/styles/" + host.length(), "x").status())
                 .isEqualTo(200);
@@ -309,6 +309,56 @@ class VirtualHostTest {
         assertError(response, 400, "InvalidRequest");
         assertThat(response.body()).contains("path-style", "flare.s3.domain", host);
         assertThat(ask("HEAD", "localhost", "/report.txt", "").status()).isEqualTo(404);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"app.localhost:8000", "app.store.internal", "APP.flare.internal.", "app.v2.localhost"})
+    void misroutedRequestDoesNotReachAnotherBucket(String host) throws IOException {
+        ask("PUT", "localhost", "/app", "");
+        ask("PUT", "localhost", "/backups", "");
+        ask("PUT", "localhost", "/backups/db.sql", "original");
+        for (String method : List.of("PUT", "GET", "DELETE")) {
+            RawClient.Response response = ask(method, host, "/backups/db.sql", method.equals("PUT") ? "wrong" : "");
+            assertError(response, 400, "InvalidRequest");
+            assertThat(response.body()).contains("bucket app", "path-style", "flare.s3.domain");
+        }
+        assertError(ask("PUT", host, "/object/db.sql", "wrong"), 400, "InvalidRequest");
+        assertError(ask("GET", host, "/", ""), 400, "InvalidRequest");
+        assertThat(ask("GET", "localhost", "/backups/db.sql", "").body()).isEqualTo("original");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "minio, minio:9000",
+        "127.0.0, 127.0.0.1",
+        "public, public.internal:8000",
+        "loki, loki.logging.svc.cluster.internal"
+    })
+    void acceptsOwnNameThatStartsLikeABucket(String bucket, String host) throws IOException {
+        try (TestPort port =
+                new TestPort(EndpointAccess.open(Clock.systemUTC()), "flare.http.public-url = \"http://public.internal\"")) {
+            assertThat(port.send("PUT", "/" + bucket, "").statusCode()).isEqualTo(200);
+            assertThat(port.send("GET /object HTTP/1.1\r\nHost: " + host + "\r\n\r\n").status())
+                    .isEqualTo(200);
+        }
+    }
+
+    @Test
+    void creatingABucketDoesNotDisableAnEndpoint() throws IOException {
+        assertThat(ask("PUT", "files.internal", "/object/before", "x").status()).isEqualTo(200);
+        assertThat(ask("PUT", "localhost", "/files", "").status()).isEqualTo(200);
+        assertThat(ask("GET", "files.internal", "/object/before", "").body()).isEqualTo("x");
+
+        assertThat(ask("PUT", "media.internal", "/media", "").status()).isEqualTo(200);
+        assertThat(ask("GET", "media.internal", "/object/before", "").body()).isEqualTo("x");
+    }
+
+    @Test
+    void attemptsOfAVirtualHostClientDoNotMakeItsHostAnEndpoint() throws IOException {
+        ask("GET", "late.localhost", "/", "");
+        ask("PUT", "late.localhost", "/missing/key", "x");
+        ask("PUT", "localhost", "/late", "");
+        assertError(ask("PUT", "late.localhost", "/object/key", "x"), 400, "InvalidRequest");
     }
 
     @Test

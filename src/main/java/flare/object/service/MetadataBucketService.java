@@ -1,5 +1,7 @@
 package flare.object.service;
 
+import java.nio.charset.StandardCharsets;
+import java.util.UUID;
 import flare.metadata.ChangeCommand;
 import flare.metadata.ChangeCommand.Narrowing;
 import flare.metadata.ChangeQuery;
@@ -53,6 +55,29 @@ public final class MetadataBucketService implements BucketService {
     @Override
     public CompletionStage<Optional<BucketInfo>> find(BucketName name) {
         return Failures.converting(environment.metadata().read(new Query.GetBucket(name)));
+    }
+
+    @Override
+    public CompletionStage<Boolean> isEndpoint(String host) {
+        return Failures.converting(environment.metadata().read(new Query.GetWorker(endpointFlag(host))))
+                .thenApply(Query.WorkerState::paused);
+    }
+
+    @Override
+    public CompletionStage<?> recordEndpoint(String host) {
+        return Failures.converting(environment
+                .metadata()
+                .submit(new Command.ControlWorker(endpointFlag(host), Command.WorkerAction.PAUSE)));
+    }
+
+    /** Returns the name of a worker that does not exist, whose pause flag is used. Such names consist of letters. */
+    private static String endpointFlag(String host) {
+        StringBuilder name = new StringBuilder("endpoint-");
+        UUID.nameUUIDFromBytes(host.getBytes(StandardCharsets.UTF_8))
+                .toString()
+                .chars()
+                .forEach(c -> name.append((char) (Character.isDigit(c) ? c - '0' + 'g' : c)));
+        return name.toString();
     }
 
     @Override

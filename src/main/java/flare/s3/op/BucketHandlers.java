@@ -44,13 +44,9 @@ public final class BucketHandlers {
     /** The only region in which S3 returns 200 if the owner creates an existing bucket again. */
     private static final String LEGACY_REGION = "us-east-1";
 
-    /** Errors that suggest that the body is object data rather than a CreateBucketConfiguration. */
-    private static final Set<Fault> NOT_A_CONFIGURATION = EnumSet.of(Fault.MALFORMED_XML, Fault.ENTITY_TOO_LARGE);
-
     private final BucketService buckets;
     private final Owners owners;
     private final NewBucketConfig initialConfig;
-    private final VirtualHostCheck virtualHostCheck;
     private final Settings settings;
     private final MinioBehavior minio;
     private final DocumentBody bodies;
@@ -64,8 +60,6 @@ public final class BucketHandlers {
         this.buckets = buckets;
         this.owners = owners;
         this.initialConfig = initialConfig;
-        this.virtualHostCheck =
-                new VirtualHostCheck(new BucketHosts(settings.s3().domain()), buckets);
         this.settings = settings;
         this.minio = MinioBehavior.of(settings.s3());
         this.bodies = bodies;
@@ -124,7 +118,7 @@ public final class BucketHandlers {
     }
 
     public CompletionStage<HttpResponse> create(BucketRef name, AuthorizedRequest request) {
-        return readConfiguration(name, request).thenCompose(tags -> {
+        return readConfiguration(request).thenCompose(tags -> {
             CompletionStage<Void> allowed = tags.isEmpty()
                     ? CompletableFuture.completedFuture(null)
                     : request.permissions().tagCheck().allow(tags);
@@ -136,25 +130,9 @@ public final class BucketHandlers {
         });
     }
 
-    /**
-     * Reads the CreateBucketConfiguration and returns its tags. If the host name matches another bucket, the request
-     * may be a misrouted virtual-hosted-style upload. Such a request is accepted only if its body is a valid
-     * configuration.
-     */
-    private CompletionStage<Map<String, String>> readConfiguration(BucketRef name, AuthorizedRequest request) {
-        return virtualHostCheck
-                .otherBucket(name.name(), request.head())
-                .thenCompose(other -> CompletableFuture.completedFuture(request)
-                        .thenCompose(bodies::read)
-                        .thenApply(body -> body.length == 0 && other.isEmpty()
-                                ? Map.<String, String>of()
-                                : parseConfiguration(body))
-                        .exceptionallyCompose(failure -> {
-                            Fault fault = S3Errors.of(failure).fault();
-                            boolean misrouted = other.isPresent() && NOT_A_CONFIGURATION.contains(fault);
-                            return CompletableFuture.failedFuture(
-                                    misrouted ? VirtualHostCheck.error(other.get(), request.head()) : failure);
-                        }));
+    /** Reads the CreateBucketConfiguration and returns its tags. */
+    private CompletionStage<Map<String, String>> readConfiguration(AuthorizedRequest request) {
+        return bodies.read(request).thenApply(body -> body.length == 0 ? Map.of() : parseConfiguration(body));
     }
 
     private static HttpHeader arn(BucketRef bucket) {

@@ -7,7 +7,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.regex.Pattern;
 
 /**
  * Extracts the bucket from the Host header of a virtual-hosted-style request ({@code bucket.domain}). In such a
@@ -15,14 +14,10 @@ import java.util.regex.Pattern;
  */
 public final class BucketHosts {
 
-    private static final Pattern ADDRESS = Pattern.compile("[0-9.]+");
-
-    private final List<String> domains;
     private final List<String> suffixes;
 
     /** @param domains host names in lower case */
     public BucketHosts(List<String> domains) {
-        this.domains = List.copyOf(domains);
         // If one domain is a subdomain of another, the longer one wins.
         this.suffixes = domains.stream()
                 .map(domain -> "." + domain)
@@ -39,17 +34,8 @@ public final class BucketHosts {
         return label(headers).map(BucketName::new);
     }
 
-    /**
-     * Returns the valid bucket names that a Host outside the configured domains could refer to. For
-     * {@code a.b.example} the candidates are {@code a} and {@code a.b}. An IP address has no candidates.
-     */
-    public List<BucketName> candidateBuckets(Headers headers) {
-        String host = name(headers.first(GuardHeaders.HOST).orElse(""));
-        if (domains.contains(host)
-                || ADDRESS.matcher(host).matches()
-                || label(headers).isPresent()) {
-            return List.of();
-        }
+    /** Returns the bucket names that a host could start with. For {@code a.b.example}, they are {@code a} and {@code a.b}. */
+    public static List<BucketName> candidateBuckets(String host) {
         List<BucketName> names = new ArrayList<>();
         for (int dot = host.indexOf('.'); dot > 0; dot = host.indexOf('.', dot + 1)) {
             String name = host.substring(0, dot);
@@ -64,17 +50,18 @@ public final class BucketHosts {
         if (suffixes.isEmpty()) {
             return Optional.empty();
         }
-        String host = name(headers.first(GuardHeaders.HOST).orElse(""));
+        String host = name(headers);
         return suffixes.stream()
                 .filter(host::endsWith)
                 .findFirst()
                 .map(suffix -> host.substring(0, host.length() - suffix.length()));
     }
 
-    /** Removes the port and a trailing dot, and converts to lower case (RFC 9110 section 4.2.3). */
-    private static String name(String host) {
-        int colon = host.indexOf(':');
-        String name = colon < 0 ? host : host.substring(0, colon);
+    /** Returns the request's host in lower case, without the port and a trailing dot (RFC 9110 section 4.2.3). */
+    public static String name(Headers headers) {
+        String host = headers.first(GuardHeaders.HOST).orElse("");
+        int end = host.startsWith("[") ? host.indexOf(']') : host.indexOf(':');
+        String name = end < 0 ? host : host.substring(host.startsWith("[") ? 1 : 0, end);
         return (name.endsWith(".") ? name.substring(0, name.length() - 1) : name).toLowerCase(Locale.ROOT);
     }
 }
