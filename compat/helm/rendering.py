@@ -90,6 +90,8 @@ MISTAKES: list[tuple[str, dict[str, object]]] = [
     ("secretKeyRef", {"users": {"anna": {"keys": [{"access-key": "anna", "secret-key": "12345678"}]}}}),
     ("client-secret", {"oidc": {"providers": {"corp": {"issuer": "https://sso.example.com", "client-secret": "text"}}}}),
     ("hosts.s3 is not set", {"ingress": {"enabled": True}}),
+    ("trustedProxies is empty", CONSOLE),
+    ("trustedProxies is empty", {"hosts": {"s3": "s3.example.com"}, "httpRoute": CUSTOM_KINDS["httpRoute"]}),
     ("the chart sets it", {"settings": {"http.port": 80}}),
     ("the chart sets it", {"settings": {"http": {"port": 80}}}),
     ("stored in a ConfigMap", {"settings": {"admin": {"token": "secret"}}}),
@@ -113,7 +115,6 @@ MISTAKES: list[tuple[str, dict[str, object]]] = [
 # Values that can work, and the warning in the release notes.
 WARNINGS: list[tuple[str, dict[str, object]]] = [
     ("unknown group opps", {"groups": {"ops": {}}, "users": {"anna": {"groups": ["opps"]}}}),
-    ("needs trustedProxies", CONSOLE),
 ]
 # A text that the output must contain, and the values that produce it.
 ACCEPTED: list[tuple[str, dict[str, object]]] = [

@@ -98,7 +98,7 @@ service:
 # The public host names, for an Ingress or HTTPRoutes.
 hosts:
   s3: ""
-  # If empty, the console is not published. It needs trustedProxies.
+  # If empty, the console is not published.
   console: ""
   # Set to true to also serve BUCKET.<hosts.s3> (virtual-hosted-style requests).
   bucketSubdomains: false
@@ -107,7 +107,7 @@ hosts:
 # The URL in the console's share links. The default is https://<hosts.s3>, or http:// for an Ingress without tlsSecret.
 publicUrl: ""
 # The addresses or CIDR blocks of the ingress controller's pods. Flare accepts X-Forwarded-For and X-Forwarded-Proto only
-# from these.
+# from these. Required with ingress or httpRoute.
 trustedProxies: []
 
 ingress:

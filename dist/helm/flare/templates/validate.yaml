@@ -63,6 +63,9 @@
 
 {{- /* A required value can also come from settings or extraEnv. */ -}}
 {{- $overrides := printf "%s\n%s" (include "flare.settings" .) (toJson .Values.extraEnv) -}}
+{{- if and (or .Values.ingress.enabled .Values.httpRoute.enabled) (not .Values.trustedProxies) (not (regexMatch "(?i)trusted.proxies" $overrides)) -}}
+{{- fail "trustedProxies is empty, so Flare would see neither the addresses of clients nor whether they use HTTPS. List the addresses of the proxy's pods, as in trustedProxies: [10.244.0.0/16]." -}}
+{{- end -}}
 {{- range $providerName, $provider := .Values.oidc.providers -}}
 {{- if not (regexMatch (printf "(?i)oidc[._](%s[._])?(groups|policy.claim|client.id|audience)\\b" $providerName) $overrides) -}}
 {{- if not (or (get $provider "client-id") $provider.audience) -}}

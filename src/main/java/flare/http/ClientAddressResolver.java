@@ -19,7 +19,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Each proxy appends the address of its peer. The list is therefore read from the end, and the first address that is
  * not a trusted proxy is the client. If a proxy reports no address, the client is unknown. The proxy's own address is
- * not used as a fallback, because policies may grant access to that address.
+ * not used as a fallback, because policies may grant access to that address. For the same reason, a forwarding header
+ * that is not used marks the origin as {@link Origin#hidesClient}.
  */
 public final class ClientAddressResolver {
 
@@ -51,21 +52,29 @@ public final class ClientAddressResolver {
 
     /** @param peer the direct peer of the connection; its headers are used only if it is a trusted proxy */
     public Origin of(Origin peer, Headers headers) {
-        if (peer.address() == null || !isTrusted(peer.address())) {
+        if (!ProxySigns.hasHeader(headers)) {
             return peer;
         }
         List<Hop> hops = header == ProxyHeader.FORWARDED
                 ? forwarded(headers.all(FORWARDED))
                 : forwardedFor(headers.all(FORWARDED_FOR), headers.all(FORWARDED_PROTO));
+        if (hops.isEmpty() || !isTrusted(peer)) {
+            boolean secure = peer.secure() && hops.stream().noneMatch(hop -> "http".equals(hop.proto()));
+            return new Origin(peer.address(), secure, secure ? peer.tlsVersion() : null, true);
+        }
         Origin known = peer;
         for (int i = hops.size() - 1; i >= 0; i--) {
             Hop hop = hops.get(i);
-            known = new Origin(hop.address(), HTTPS.equals(hop.proto()));
+            known = new Origin(hop.address(), HTTPS.equals(hop.proto()), null, hop.address() == null);
             if (hop.address() == null || !isTrusted(hop.address())) {
                 return known;
             }
         }
         return known;
+    }
+
+    public boolean isTrusted(Origin peer) {
+        return peer.address() != null && isTrusted(peer.address());
     }
 
     private boolean isTrusted(InetAddress address) {

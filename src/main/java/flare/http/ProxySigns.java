@@ -16,7 +16,7 @@ public final class ProxySigns {
     public static final String REJECTION = "This store was started without its root credentials, so it rejects requests"
             + " that came through a proxy. Restart it with the credentials, or connect directly to 127.0.0.1";
 
-    private static final List<String> HEADERS =
+    public static final List<String> HEADERS =
             List.of("forwarded", "via", "x-forwarded-for", "x-forwarded-host", "x-forwarded-proto", "x-real-ip");
 
     private ProxySigns() {}
@@ -29,6 +29,10 @@ public final class ProxySigns {
                 || headers.first(GuardHeaders.HOST)
                         .filter(ProxySigns::isLoopback)
                         .isEmpty();
+    }
+
+    static boolean hasHeader(Headers headers) {
+        return HEADERS.stream().anyMatch(headers::has);
     }
 
     private static boolean isLoopback(String authority) {

@@ -1,5 +1,8 @@
 package flare.s3;
 
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import flare.http.ProxySigns;
 import flare.auth.iam.Login;
 import flare.model.BucketName;
 import flare.model.Fault;
@@ -52,7 +55,7 @@ public final class LocalClient {
      * preconditions and ranges, must not be forwarded.
      */
     private static final Set<String> FORWARDED_HEADERS =
-            Set.of("user-agent", "x-forwarded-for", "x-forwarded-proto", "forwarded");
+            Stream.concat(Stream.of("user-agent"), ProxySigns.HEADERS.stream()).collect(Collectors.toUnmodifiableSet());
 
     /** The subresource for notification rules. S3 has no call that deletes it, so clients store an empty document. */
     private static final String NOTIFICATION = "notification";

@@ -26,7 +26,9 @@ class ClientAddressResolverTest {
                 address.equals("unknown")
                         ? null
                         : AddressBlock.parseAddress(address).orElseThrow(),
-                secure);
+                secure,
+                null,
+                address.equals("unknown"));
     }
 
     private static Headers headers(String... namesAndValues) {
@@ -42,10 +44,23 @@ class ClientAddressResolverTest {
     void ignoresHeadersFromAnUntrustedPeer(String header) {
         Origin peer = origin("192.0.2.9", false);
         Headers spoofed = headers(header, "10.0.0.1", "X-Forwarded-Proto", "https");
-        assertThat(origins.of(peer, spoofed)).isEqualTo(peer);
+        assertThat(origins.of(peer, spoofed)).isEqualTo(new Origin(peer.address(), false, null, true));
         assertThat(new ClientAddressResolver(List.of(), ProxyHeader.X_FORWARDED_FOR)
                         .of(origin("10.0.0.1", true), spoofed))
-                .isEqualTo(origin("10.0.0.1", true));
+                .isEqualTo(new Origin(origin("10.0.0.1", true).address(), true, null, true));
+    }
+
+    @Test
+    void anUntrustedProxyCannotMakeAPlainRequestSecure() {
+        Headers plain = headers("X-Forwarded-For", "192.0.2.1", "X-Forwarded-Proto", "http");
+        assertThat(origins.of(origin("192.0.2.9", true), plain).secure()).isFalse();
+    }
+
+    @Test
+    void aTrustedProxyThatSendsAnotherHeaderHidesTheClient() {
+        assertThat(origins.of(origin("10.0.0.1", false), headers("X-Real-IP", "192.0.2.1"))
+                        .hidesClient())
+                .isTrue();
     }
 
     @ParameterizedTest

@@ -63,6 +63,10 @@ record Condition(
     boolean matches(RequestContext context, boolean allows) {
         List<String> actual = context.all(key);
         context.budget().spend(EVALUATION_STEPS + values.size());
+        if (context.isHidden(key)) {
+            // The client may have any address, so assume the one that gives it the least access.
+            return !allows;
+        }
         // A policy can forbid a grantee with Deny and StringEquals, or with Allow and StringNotEquals. Compare each
         // grantee separately, so that a request cannot evade the policy by listing additional grantees.
         if (key.isGrantList() && comparison.isTextual() && allows == negated && listsGrantee(actual, context)) {

@@ -15,6 +15,9 @@ public final class RequestContext {
 
     public static final RequestContext EMPTY = new RequestContext(Map.of(), null, EvaluationBudget.UNLIMITED);
 
+    private static final ConditionKey SOURCE_IP = new ConditionKey("aws:sourceip");
+    private static final List<String> HIDDEN_ADDRESS = List.of("unknown");
+
     private final Map<String, List<String>> values;
 
     private final @Nullable Deferred deferred;
@@ -34,7 +37,16 @@ public final class RequestContext {
     /** Returns the key's value, or empty if the key has no value or several values. */
     Optional<String> singleValue(ConditionKey key) {
         List<String> all = all(key);
-        return all.size() == 1 ? Optional.of(all.get(0)) : Optional.empty();
+        return all.size() == 1 && !isHidden(key) ? Optional.of(all.get(0)) : Optional.empty();
+    }
+
+    public boolean hidesClient() {
+        return isHidden(SOURCE_IP);
+    }
+
+    /** Returns true for {@code aws:SourceIp} if a proxy hides the client's address. */
+    boolean isHidden(ConditionKey key) {
+        return key.equals(SOURCE_IP) && all(key).equals(HIDDEN_ADDRESS);
     }
 
     EvaluationBudget budget() {
@@ -61,7 +73,7 @@ public final class RequestContext {
     /** Returns a builder with the condition keys for the principal, its connection and the current time. */
     public static Builder builder(Principal principal, Origin origin, Instant now) {
         // Strip the zone id, such as "%eth0", from an IPv6 address.
-        Optional<String> sourceIp = Optional.ofNullable(origin.address())
+        Optional<String> sourceIp = origin.hidesClient() ? Optional.of(HIDDEN_ADDRESS.get(0)) : Optional.ofNullable(origin.address())
                 .map(address -> address.getHostAddress().split("%", 2)[0]);
         Builder builder = builder()
                 .put("aws:SourceIp", sourceIp)

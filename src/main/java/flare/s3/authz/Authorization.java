@@ -46,6 +46,9 @@ import java.util.function.Consumer;
  */
 public final class Authorization implements Authorizer {
 
+    private static final String PROXY_ADVICE = ". The request came through a proxy, so conditions on aws:SourceIp need"
+            + " that proxy in flare.http.trusted-proxies";
+
     private final Services services;
     private final Grantees grantees;
     private final IgnoredAcls ignoredAcls;
@@ -305,7 +308,7 @@ public final class Authorization implements Authorizer {
         };
         return new FlareException(
                 Fault.ACCESS_DENIED,
-                deniedMessage(principal, request.action()) + reason,
+                deniedMessage(principal, request.action()) + reason + (request.context().hidesClient() ? PROXY_ADVICE : ""),
                 new PolicyDenial(request, explanation));
     }
 
