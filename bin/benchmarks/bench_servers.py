@@ -92,7 +92,12 @@ class Servers:
                 "FLARE_RAFT_PORT": str(port + RAFT_OFFSET),
             }
             self.launch(service, directory, [launcher, "server", *own_arguments], ROOT | places | environment)
+            token_file = os.path.join(directory, "admin-token")
         await_responses(service, [admin + "/health/ready" for admin in service.admins])
+        # Older versions store no token.
+        if os.path.exists(token_file):
+            with open(token_file) as stored:
+                service.admin_token = stored.read().strip()
         return service
 
     def start_minio(self, disks: list[str], environment: dict[str, str]) -> Service:

@@ -25,11 +25,13 @@ STATEMENTS = [
     {"Action": "s3:GetBucketLocation", "Resource": "arn:aws:s3:::object"},
     {"Action": ["s3:GetObject", "s3:GetObjectVersion"], "Resource": TABLE},
 ]
+ADMIN_TOKEN = os.urandom(16).hex()
 
 
 def put(server: Any, path: str, document: dict[str, Any] | None = None) -> None:
     body = json.dumps(document).encode() if document else b""
-    request = urllib.request.Request(f"{server.admin}/admin/{path}", body, {"Content-Type": "application/json"}, method="PUT")
+    headers = {"Content-Type": "application/json", "Authorization": f"Bearer {ADMIN_TOKEN}"}
+    request = urllib.request.Request(f"{server.admin}/admin/{path}", body, headers, method="PUT")
     urllib.request.urlopen(request, timeout=30).close()
 
 
@@ -87,7 +89,8 @@ def small_gets(work: str, table: Any, rounds: int, bench: Any, server: Any) -> N
 
 
 def bench(work: str, table: Any, rounds: int, bench: Any) -> None:
-    server = bench.start_flare(work, "sts", env={"FLARE_ROOT_ACCESS_KEY": bench_s3.KEY, "FLARE_ROOT_SECRET_KEY": bench_s3.SECRET})
+    credentials = {"FLARE_ROOT_ACCESS_KEY": bench_s3.KEY, "FLARE_ROOT_SECRET_KEY": bench_s3.SECRET, "FLARE_ADMIN_TOKEN": ADMIN_TOKEN}
+    server = bench.start_flare(work, "sts", env=credentials)
     try:
         small_gets(work, table, rounds, bench, server)
     finally:

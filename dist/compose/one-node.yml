@@ -9,7 +9,7 @@ services:
     environment:
       FLARE_ROOT_ACCESS_KEY: admin
       FLARE_ROOT_SECRET_KEY: ${FLARE_ROOT_SECRET_KEY:?}
-      # Optional. Required for commands such as "docker compose exec flare flare status", and for metrics.
+      # Optional. Without it, the server generates a token and stores it in /data/admin-token.
       FLARE_ADMIN_TOKEN:
     ports:
       - "8000:8000"

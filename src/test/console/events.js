@@ -30,7 +30,7 @@ async function submit(page, action, fields = {}) {
 
 /** @param {string} method @param {string} path @param {unknown} [json] */
 async function admin(method, path, json, of = server) {
-  const response = await fetch(`${of.admin}/admin/${path}`, {
+  const response = await of.callAdmin(path, {
     method,
     headers: { 'Content-Type': 'application/json' },
     body: JSON.stringify(json),

@@ -12,9 +12,9 @@ async function addUser(name, ...policies) {
   const user = { access: `${name}-key`, secret: `the secret key of ${name}` };
   const headers = { 'Content-Type': 'application/json' };
   const body = JSON.stringify({ accessKey: user.access, secretKey: user.secret });
-  assert.ok((await fetch(`${closed.admin}/admin/users/${name}`, { method: 'PUT', headers, body })).ok);
+  assert.ok((await closed.callAdmin(`users/${name}`, { method: 'PUT', headers, body })).ok);
   for (const policy of policies) {
-    assert.ok((await fetch(`${closed.admin}/admin/users/${name}/attached-policies/${policy}`, { method: 'PUT' })).ok);
+    assert.ok((await closed.callAdmin(`users/${name}/attached-policies/${policy}`, { method: 'PUT' })).ok);
   }
   return user;
 }
@@ -195,7 +195,7 @@ visitLong('edits a shared policy for a user with special characters in every nam
   await page.getByRole('heading', { name: 'No keys' }).waitFor();
   const body = JSON.stringify({ accessKey: credentials.access, secretKey: credentials.secret });
   const request = { method: 'POST', headers: { 'Content-Type': 'application/json' }, body };
-  assert.ok((await fetch(`${closed.admin}/admin/users/${user}/keys`, request)).ok);
+  assert.ok((await closed.callAdmin(`users/${user}/keys`, request)).ok);
   assert.equal(status(credentials, 'GET', 'shared'), 403);
   await press(page, 'Add to group');
   await choose(page, group, 'Add');
@@ -251,7 +251,7 @@ visitLong(
     const access = String(await page.getByRole('group', { name: 'Access key' }).textContent());
     const limited = { access, secret: String(await page.getByRole('group', { name: 'Secret key' }).textContent()) };
     await press(page, 'Close');
-    const { key } = await (await fetch(`${closed.admin}/admin/users/ida/keys/${access}`)).json();
+    const { key } = await (await closed.callAdmin(`users/ida/keys/${access}`)).json();
     assert.equal(key.expires, '2099-01-31T00:00:00Z');
     assert.deepEqual([status(limited, 'PUT', 'idas/a'), status(limited, 'PUT', 'others/a')], [200, 403]);
 
@@ -268,7 +268,7 @@ visitLong(
 
 visitLong('removes an inline policy only after a confirmation, and ends a login', async (page) => {
   const jan = await addUser('jan');
-  assert.ok((await fetch(`${closed.admin}/admin/users/jan/policies/readonly`, { method: 'PUT' })).ok);
+  assert.ok((await closed.callAdmin('users/jan/policies/readonly', { method: 'PUT' })).ok);
   const context = await browser.newContext();
   const his = await context.newPage();
   await open(his, '', closed);
@@ -293,9 +293,9 @@ visitLong('removes an inline policy only after a confirmation, and ends a login'
 
 visitLong('offers no changes to an administrator whose key expires', async (page) => {
   await addUser('kim', 'admin');
-  assert.ok((await fetch(`${closed.admin}/admin/users/kim/policies/readonly`, { method: 'PUT' })).ok);
+  assert.ok((await closed.callAdmin('users/kim/policies/readonly', { method: 'PUT' })).ok);
   const request = { method: 'POST', headers: { 'Content-Type': 'application/json' }, body: '{"expires": "1d"}' };
-  const key = await (await fetch(`${closed.admin}/admin/users/kim/keys`, request)).json();
+  const key = await (await closed.callAdmin('users/kim/keys', request)).json();
   await open(page, 'users', closed);
   await logIn(page, { access: key.accessKey, secret: key.secretKey });
   await page.getByText('you can only view this page').waitFor();

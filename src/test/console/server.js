@@ -1,6 +1,6 @@
 /** Runs a Flare server in a temporary directory, on free ports. */
 import { spawn } from 'node:child_process';
-import { createWriteStream, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { createWriteStream, existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -97,6 +97,20 @@ export class Server {
       await ended;
     }
     rmSync(this.directory, { recursive: true, force: true });
+  }
+
+  /**
+   * Calls the admin API, with the token that the server has stored, if any.
+   * @param {string} path relative to /admin/
+   * @param {{ method?: string, headers?: Record<string, string>, body?: string }} [request]
+   */
+  callAdmin(path, request = {}) {
+    const file = join(this.directory, 'data', 'admin-token');
+    const headers = { ...request.headers };
+    if (existsSync(file)) {
+      headers.Authorization = `Bearer ${readFileSync(file, 'utf8').trim()}`;
+    }
+    return fetch(`${this.admin}/admin/${path}`, { ...request, headers });
   }
 
   /**

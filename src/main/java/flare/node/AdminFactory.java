@@ -44,8 +44,7 @@ final class AdminFactory {
             Declarations declarations,
             KeyAdministration keys,
             ObjectLocator locator,
-            Supplier<ReplicationAdministration> replication,
-            List<String> startupWarnings) {}
+            Supplier<ReplicationAdministration> replication) {}
 
     private final ActorSystem<?> system;
     private final Settings settings;
@@ -87,7 +86,7 @@ final class AdminFactory {
                         parts.keys(),
                         https::status,
                         localReasons,
-                        known -> Stream.of(parts.startupWarnings(), opened.directoryProblems(), disks.warnings(known))
+                        known -> Stream.of(opened.directoryProblems(), disks.warnings(known))
                                 .flatMap(List::stream)
                                 .toList(),
                         !settings.node().disks().isEmpty(),

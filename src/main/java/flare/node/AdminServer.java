@@ -17,11 +17,9 @@ import flare.admin.http.AdminBody;
 import flare.admin.http.AdminPort;
 import flare.admin.http.LeaderProxy;
 import flare.admin.http.MetricsExporter;
-import flare.admin.json.ErrorBody;
 import flare.admin.json.S3Address;
 import flare.config.Settings;
 import flare.http.AuditAttribute;
-import flare.http.ProxySigns;
 import flare.http.server.AuditedHandler;
 import flare.http.server.HttpServer;
 import flare.http.server.OptionalTls;
@@ -37,13 +35,11 @@ import flare.telemetry.MetricsHistory;
 import flare.telemetry.audit.AuditApi;
 import flare.telemetry.audit.AuditField;
 import flare.telemetry.audit.AuditLog;
-import flare.util.Json;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HexFormat;
-import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
@@ -55,10 +51,8 @@ import java.util.regex.Pattern;
 import org.apache.pekko.actor.Cancellable;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.DispatcherSelector;
-import org.apache.pekko.http.javadsl.model.ContentTypes;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
-import org.apache.pekko.http.javadsl.model.StatusCodes;
 import org.apache.pekko.http.javadsl.settings.ServerSettings;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -87,20 +81,19 @@ final class AdminServer {
     private final Settings settings;
     private final Metrics metrics;
     private final AuditLog audit;
-    private final Supplier<List<String>> tokens;
+    private final AdminAccess access;
     private final AtomicReference<@Nullable AdminPort> port = new AtomicReference<>();
     private Optional<HttpServer> server = Optional.empty();
     private Cancellable history = Cancellable.alreadyCancelled();
     private volatile @Nullable MetricsExporter exporter;
     private volatile @Nullable Console console;
     private volatile @Nullable PeerCalls peerCalls;
-    private volatile boolean rejectsProxied;
+    private volatile int boundPort;
     /** The startup routes, which keep rejecting changes during {@link #serveDuring}. */
     private volatile @Nullable AdminPort startupRoutes;
 
-    AdminServer(
-            ActorSystem<?> system, Settings settings, Metrics metrics, AuditLog audit, Supplier<List<String>> tokens) {
-        this.tokens = tokens;
+    AdminServer(ActorSystem<?> system, Settings settings, Metrics metrics, AuditLog audit, AdminTokens tokens) {
+        this.access = tokens.access(() -> boundPort);
         this.system = system;
         this.settings = settings;
         this.metrics = metrics;
@@ -127,6 +120,7 @@ final class AdminServer {
                         AuditedHandler.wrap(audit, AuditApi.ADMIN, settings.http(), this::handle)),
                 BIND_TIMEOUT);
         server = Optional.of(bound);
+        boundPort = bound.port();
         history = system.scheduler()
                 .scheduleWithFixedDelay(
                         Duration.ZERO,
@@ -202,8 +196,8 @@ final class AdminServer {
         return system.dispatchers().lookup(DispatcherSelector.blocking());
     }
 
-    private AdminAccess access() {
-        return new AdminAccess(tokens, Hosts.isLoopback(settings.node().bind()));
+    AdminAccess access() {
+        return access;
     }
 
     /** Starts to serve the console, if it is enabled. */
@@ -238,12 +232,6 @@ final class AdminServer {
             AdminBody.discard(request, system);
             return CompletableFuture.completedStage(rejection.get());
         }
-        if (rejectsProxied && ProxySigns.isProxied(request)) {
-            AdminBody.discard(request, system);
-            return CompletableFuture.completedStage(HttpResponse.create()
-                    .withStatus(StatusCodes.FORBIDDEN)
-                    .withEntity(ContentTypes.APPLICATION_JSON, Json.bytes(new ErrorBody(ProxySigns.REJECTION))));
-        }
         Console open = console;
         if (open == null && settings.console().enabled() && settings.node().isApi() && Console.handles(request)) {
             request.discardEntityBytes(system);
@@ -266,11 +254,6 @@ final class AdminServer {
 
     private AdminPort routes() {
         return Objects.requireNonNull(port.get());
-    }
-
-    /** Rejects requests with {@link ProxySigns} from now on, except the signed calls of other API processes. */
-    void rejectProxiedRequests() {
-        rejectsProxied = true;
     }
 
     /** Makes the admin port report this process as not ready from now on. */

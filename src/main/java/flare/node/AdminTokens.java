@@ -1,5 +1,6 @@
 package flare.node;
 
+import flare.admin.http.AdminAccess;
 import flare.config.AdminSettings;
 import flare.config.Settings;
 import flare.http.token.ClusterSecret;
@@ -9,10 +10,12 @@ import flare.util.io.DurableFiles;
 import flare.util.io.IoReason;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
-import java.util.function.Supplier;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.function.IntSupplier;
 import org.apache.pekko.actor.Cancellable;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.DispatcherSelector;
@@ -20,63 +23,92 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The tokens that the admin port accepts. Unless a token is configured, a server with {@code flare.peers} derives them
- * from the cluster secrets, and keeps the current one in a file for the command line.
+ * The tokens that the admin port accepts. Unless a token is configured, a server with {@code flare.peers} or with root
+ * credentials derives them from the cluster secrets, and keeps the current one in a file for the command line.
  */
 final class AdminTokens {
 
     private static final Logger LOG = LoggerFactory.getLogger(AdminTokens.class);
 
+    private final Settings settings;
     private final ClusterSecret secret;
-    private final Path file;
+    private final boolean derived;
+    private final Path directory;
     private String attempted = "";
+    private boolean stored;
 
-    private AdminTokens(ClusterSecret secret, Path file) {
+    AdminTokens(Settings settings, ClusterSecret secret, Launch launch) {
+        this.settings = settings;
         this.secret = secret;
-        this.file = file;
+        this.derived = settings.admin().token().isEmpty()
+                && (isPeer() || (launch.standalone() && settings.s3().hasCredentials()));
+        this.directory = settings.node().dataDir().toAbsolutePath().normalize();
     }
 
-    static boolean exist(Settings settings) {
-        return settings.admin().token().isPresent() || !settings.node().peers().isEmpty();
-    }
-
-    /** Returns false if the admin port is exposed without a token, and therefore denies every request. */
-    static boolean isAdminApiUsable(Settings settings) {
-        return exist(settings) || Hosts.isLoopback(settings.node().bind());
-    }
-
-    static Supplier<List<String>> start(
-            ActorSystem<?> system, Settings settings, ClusterSecret secret, ShutdownStack shutdown) {
-        if (settings.admin().token().isPresent() || settings.node().peers().isEmpty()) {
-            List<String> configured = settings.admin().token().stream().toList();
-            return () -> configured;
+    /** Stores a derived token, and keeps its file up to date. */
+    void start(ActorSystem<?> system, ShutdownStack shutdown) {
+        if (derived) {
+            store();
+            Duration interval = settings.node().clusterSecretReloadInterval();
+            Cancellable updates = system.scheduler()
+                    .scheduleWithFixedDelay(
+                            interval,
+                            interval,
+                            this::store,
+                            system.dispatchers().lookup(DispatcherSelector.blocking()));
+            shutdown.add("admin token", updates::cancel);
         }
-        AdminTokens tokens = new AdminTokens(
-                secret, settings.node().dataDir().toAbsolutePath().resolve(AdminSettings.TOKEN_FILE));
-        Duration interval = settings.node().clusterSecretReloadInterval();
-        Cancellable updates = system.scheduler()
-                .scheduleWithFixedDelay(
-                        Duration.ZERO,
-                        interval,
-                        tokens::store,
-                        system.dispatchers().lookup(DispatcherSelector.blocking()));
-        shutdown.add("admin token", updates::cancel);
-        return secret::adminTokens;
+    }
+
+    /** @param port returns the number of the admin port once it is bound */
+    AdminAccess access(IntSupplier port) {
+        boolean loopback = Hosts.isLoopback(settings.node().bind());
+        return derived
+                ? new AdminAccess(
+                        secret::adminTokens,
+                        loopback,
+                        Optional.of(new AdminAccess.StoredToken(() -> ownFile(current()), port, !isPeer())))
+                : new AdminAccess(settings.admin().token(), loopback);
+    }
+
+    private boolean isPeer() {
+        return !settings.node().peers().isEmpty();
+    }
+
+    private String current() {
+        return secret.adminTokens().get(0);
+    }
+
+    /** Stores with disks can share a data directory, so each of them also has a file that no other store replaces. */
+    private Path ownFile(String token) {
+        return directory.resolve(AdminSettings.TOKEN_FILE
+                + (isPeer() || settings.node().disks().isEmpty()
+                        ? ""
+                        : "-" + UUID.nameUUIDFromBytes(token.getBytes(StandardCharsets.US_ASCII))));
     }
 
     private synchronized void store() {
-        String token = secret.adminTokens().get(0);
-        if (token.equals(attempted)) {
+        String token = current();
+        Path own = ownFile(token);
+        // Restore a deleted file, but create no directory then, because its disk may have been unmounted.
+        if (token.equals(attempted) && !(stored && Files.notExists(own) && Files.isDirectory(directory))) {
             return;
         }
+        Path usual = directory.resolve(AdminSettings.TOKEN_FILE);
+        byte[] content = (token + "\n").getBytes(StandardCharsets.US_ASCII);
         attempted = token;
+        stored = false;
         try {
-            DurableFiles.replacePrivate(file, (token + "\n").getBytes(StandardCharsets.US_ASCII));
+            DurableFiles.replacePrivate(own, content);
+            if (!own.equals(usual)) {
+                DurableFiles.replacePrivate(usual, content);
+            }
+            stored = true;
         } catch (IOException e) {
             LOG.warn(
-                    "Cannot store the admin token in {}: {}. The flare commands will not find it. Set FLARE_DATA_DIR"
+                    "Cannot store the admin token in {}: {}. The flare commands may not find it. Set FLARE_DATA_DIR"
                             + " to a writable directory, or set FLARE_ADMIN_TOKEN.",
-                    file,
+                    usual,
                     IoReason.of(e));
         }
     }

@@ -68,6 +68,7 @@ final class ApiRole {
     private final AuditLog audit;
     private final Https https;
     private final NodesTls nodesTls;
+    private final Launch launch;
     private final ShutdownStack shutdown;
     private final OpenedMetadata opened;
 
@@ -78,8 +79,10 @@ final class ApiRole {
             Metrics metrics,
             AuditLog audit,
             NodesTls nodesTls,
+            Launch launch,
             ShutdownStack shutdown) {
         this.nodesTls = nodesTls;
+        this.launch = launch;
         this.system = system;
         this.settings = settings;
         this.disks = disks;
@@ -107,12 +110,7 @@ final class ApiRole {
         boolean isUpgrading = opened.initial().isUpgrading();
         Optional<RootAccount> root = Secrets.root(settings.s3());
         StartupWrites writes = opened.startupWrites();
-        boolean credentialsMissing = shutdown.runInterruptibly(() -> RootCredentialsFlag.recordOrDetectMissing(
-                opened.initial().hadRootCredentials(),
-                settings,
-                metadata,
-                local.nodes().keySet(),
-                writes));
+        checkCredentials(local);
         UserService users = new UserService(metadata, settings.object().commitTimeout());
         RepairFactory repairFactory = new RepairFactory(system, settings, metrics, opened, shutdown);
         trackUpgradeTime(state.featureLevel(), users, writes, repairFactory);
@@ -157,15 +155,15 @@ final class ApiRole {
                 services,
                 root,
                 opened.initial().createdForMinio());
-        if (credentialsMissing) {
-            s3.endpoint().rejectProxiedRequests();
-            adminPort.rejectProxiedRequests();
-        }
-        List<String> warnings = credentialsMissing ? List.of(RootCredentialsFlag.WARNING) : List.of();
         LocalClient operator = LocalClient.forOperator(system, s3.endpoint());
         Applier declarations = declared.start(
                 system,
-                new Cluster(metadata, users, operator, objects.keys(), AdminTokens.isAdminApiUsable(settings)),
+                new Cluster(
+                        metadata,
+                        users,
+                        operator,
+                        objects.keys(),
+                        adminPort.access().isUsable()),
                 knewCluster,
                 opened.raft().isFounder(),
                 shutdown);
@@ -184,8 +182,7 @@ final class ApiRole {
                         declarations,
                         new KeyAdministration(objects.keys(), secret.secret()),
                         objects.locator(),
-                        replication::administration,
-                        warnings));
+                        replication::administration));
         coding.start(system, admin.settings(), shutdown);
         Runnable refreshNodes = () -> {
             // An earlier refresh could report a ready cluster that lacks nodes or storage formats.
@@ -208,7 +205,8 @@ final class ApiRole {
                         providers,
                         users,
                         replication.createCheck(),
-                        new AuditCheck(metrics.registry())));
+                        new AuditCheck(metrics.registry()),
+                        adminPort.access()));
         shutdown.runInterruptibly(() -> {
             newStore.awaitComplete(wait -> adminPort.serveDuring(wait, admin, doctor));
             return true;
@@ -237,9 +235,23 @@ final class ApiRole {
                 opened::hasInitialLevel,
                 refreshNodes,
                 opened.initial().isFirstStart(),
-                isUpgrading && root.isEmpty() && !credentialsMissing
-                        ? List.of(RootCredentialsFlag.UPGRADE_WARNING)
-                        : warnings);
+                isUpgrading && root.isEmpty() ? List.of(RootCredentialsFlag.UPGRADE_WARNING) : List.of());
+    }
+
+    private void checkCredentials(DataRole local) {
+        if (launch.removesCredentials()) {
+            RootCredentialsFlag.remove(opened.metadata(), opened.startupWrites());
+            return;
+        }
+        shutdown.runInterruptibly(() -> {
+            RootCredentialsFlag.recordOrRequire(
+                    opened.initial().hadRootCredentials(),
+                    settings,
+                    opened.metadata(),
+                    local.nodes().keySet(),
+                    opened.startupWrites());
+            return true;
+        });
     }
 
     private boolean isUpgradeTimePending() {

@@ -8,7 +8,6 @@ import flare.util.io.SpaceReserve;
 import flare.util.io.WriteObstacle;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
-import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -22,7 +21,7 @@ final class DataDirectory {
     static void create(Path directory) {
         Path absolute = directory.toAbsolutePath().normalize();
         try {
-            createWithParents(absolute);
+            createWithParents(absolute, true);
         } catch (AccessDeniedException e) {
             throw new StartFailedException(
                     "Cannot create flare.data-dir = " + absolute + ": permission denied. As root, run 'install -d -o "
@@ -59,18 +58,16 @@ final class DataDirectory {
         }
     }
 
-    private static void createWithParents(Path directory) throws IOException {
+    private static void createWithParents(Path directory, boolean isPrivate) throws IOException {
         Path parent = directory.getParent();
         if (Files.isDirectory(directory) || parent == null) {
             return;
         }
-        createWithParents(parent);
-        try {
-            Files.createDirectory(directory);
-        } catch (FileAlreadyExistsException e) {
-            if (!Files.isDirectory(directory)) {
-                throw e;
-            }
+        createWithParents(parent, false);
+        if (isPrivate) {
+            DurableFiles.ensurePrivateDirectory(directory);
+        } else {
+            DurableFiles.ensureDirectory(directory);
         }
         DurableFiles.sync(parent);
     }

@@ -28,6 +28,7 @@ import flare.admin.doctor.RemovedUsersCheck;
 import flare.admin.doctor.SecretCheck;
 import flare.admin.doctor.SecretCopiesCheck;
 import flare.admin.doctor.WeightsCheck;
+import flare.admin.http.AdminAccess;
 import flare.auth.iam.UserService;
 import flare.auth.oidc.Providers;
 import flare.config.MinioBehavior;
@@ -86,7 +87,8 @@ final class DoctorFactory {
             Providers providers,
             UserService users,
             Check replication,
-            Check audit) {}
+            Check audit,
+            AdminAccess adminAccess) {}
 
     static Doctor ofProcess(
             ActorSystem<?> system,
@@ -186,8 +188,8 @@ final class DoctorFactory {
                 new MetadataReader(services.metadata(), settings.raft().readTimeout());
         checks.add(new HistoryCheck(
                 () -> HistoryUsage.read(reader).thenApply(HistoryUsage::totals),
-                AdminTokens.exist(settings),
-                AdminTokens.isAdminApiUsable(settings)));
+                services.adminAccess().hasToken(),
+                services.adminAccess().isUsable()));
         checks.add(new NotificationsCheck(services.metadata(), Clock.systemUTC()));
         checks.add(new ApiClocksCheck(services.metadata(), Clock.systemUTC()));
         checks.add(new WeightsCheck(

@@ -2,7 +2,6 @@ package flare.node;
 
 import flare.StartFailedException;
 import flare.admin.LocalProcess;
-import flare.admin.declare.DeclaredTarget;
 import flare.admin.doctor.Doctor;
 import flare.admin.doctor.RequiredFilesCheck;
 import flare.config.Settings;
@@ -81,21 +80,18 @@ public final class Node implements AutoCloseable {
      * @param onFailure called on a fatal error, after which this process's state cannot be trusted
      */
     public static Node start(Settings settings, ShutdownStack shutdown, Consumer<Throwable> onFailure) {
-        return start(settings, List.of(), shutdown, onFailure, metrics -> {});
+        return start(settings, Launch.EMBEDDED, shutdown, onFailure, metrics -> {});
     }
 
-    /**
-     * @param targets the targets that an API node creates before it accepts requests
-     * @param warmUp called on an API node once it is wired; the node is not ready until the call returns
-     */
-    public static Node start(
+    /** @param warmUp called on an API node once it is wired; the node is not ready until the call returns */
+    static Node start(
             Settings settings,
-            List<DeclaredTarget> targets,
+            Launch launch,
             ShutdownStack shutdown,
             Consumer<Throwable> onFailure,
             Consumer<Metrics> warmUp) {
         try {
-            return wire(settings, targets, shutdown, onFailure, warmUp);
+            return wire(settings, launch, shutdown, onFailure, warmUp);
         } catch (RuntimeException | Error e) {
             shutdown.close();
             throw e;
@@ -104,14 +100,14 @@ public final class Node implements AutoCloseable {
 
     private static Node wire(
             Settings settings,
-            List<DeclaredTarget> targets,
+            Launch launch,
             ShutdownStack shutdown,
             Consumer<Throwable> onFailure,
             Consumer<Metrics> warmUp) {
         if (settings.node().isApi()) {
             Preloader.start();
         }
-        DeclaredStartup declared = new DeclaredStartup(settings, targets);
+        DeclaredStartup declared = new DeclaredStartup(settings, launch.targets());
         Optional<ManagedDisks> listed = openDirectories(settings, shutdown);
         Optional<DiskSet> disks = listed.map(DiskSet.class::cast);
         Secrets.Loaded secret = Secrets.load(settings, disks);
@@ -124,8 +120,9 @@ public final class Node implements AutoCloseable {
             Preloader.await();
         }
         secret.watch(system, settings.node().clusterSecretReloadInterval(), metrics, shutdown);
-        AdminServer admin = new AdminServer(
-                system, settings, metrics, audit, AdminTokens.start(system, settings, secret.secret(), shutdown));
+        AdminTokens tokens = new AdminTokens(settings, secret.secret(), launch);
+        tokens.start(system, shutdown);
+        AdminServer admin = new AdminServer(system, settings, metrics, audit, tokens);
         shutdown.add("admin port", admin::close);
         NodesTls tls = NodesTls.start(system, settings, secret.secret(), metrics, shutdown);
         ClusterIdentity cluster = new ClusterIdentity();
@@ -150,7 +147,7 @@ public final class Node implements AutoCloseable {
             shutdown.add("stop notice", data::announceStop);
             return new Node(shutdown, Optional.empty(), adminPort, data, Optional::empty, files, false, List.of());
         }
-        ApiRole api = new ApiRole(system, settings, disks, metrics, audit, tls, shutdown);
+        ApiRole api = new ApiRole(system, settings, disks, metrics, audit, tls, launch, shutdown);
         AtomicBoolean warming = new AtomicBoolean();
         LocalProcess starting = LocalProcess.starting(() -> warming.get() ? "is warming up" : api.step());
         URI adminPort = admin.open(

@@ -27,6 +27,7 @@ import org.slf4j.LoggerFactory;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
@@ -61,6 +62,12 @@ public final class ServerCommand implements Callable<Integer> {
             description = "One directory holds all data (flare.data-dir). With several directories, each is one disk"
                     + " (flare.disks), and the server survives the loss of disks. {1...6} is expanded.")
     private List<String> directories = List.of();
+
+    @Option(
+            names = "--remove-credentials",
+            description = "Start a store that has had root credentials without any. From then on, every program on this"
+                    + " machine has full access.")
+    private boolean removeCredentials;
 
     @Mixin
     private ClusterOptions cluster = new ClusterOptions();
@@ -113,7 +120,7 @@ public final class ServerCommand implements Callable<Integer> {
                     listed -> cluster.addTo(overrides(listed), listed));
             Settings settings = minio.settings();
             warnings.addAll(StrayVariables.check(settings));
-            List<DeclaredTarget> targets = minio.targets();
+            Launch launch = launch(settings, minio.targets());
             rejectConflictWithDisks(directories, settings);
             Logging.configure(settings.log(), !settings.node().disks().isEmpty());
             warnings.forEach(log()::warn);
@@ -127,7 +134,7 @@ public final class ServerCommand implements Callable<Integer> {
             try {
                 Node node = Node.start(
                         settings,
-                        targets,
+                        launch,
                         shutdown,
                         ServerCommand::halt,
                         metrics -> WarmUp.begin(settings, metrics, shutdown));
@@ -155,6 +162,14 @@ public final class ServerCommand implements Callable<Integer> {
             log().error("Flare cannot start", e);
             return ExitCode.FAILURE;
         }
+    }
+
+    private Launch launch(Settings settings, List<DeclaredTarget> targets) {
+        if (removeCredentials && settings.s3().hasCredentials()) {
+            throw new InvalidSettingException(
+                    "--remove-credentials is not allowed while root credentials are set. Unset them first.");
+        }
+        return new Launch(true, removeCredentials, targets);
     }
 
     /** Halts the JVM without a graceful stop, because its state cannot be trusted. A restart recovers from the Raft log. */

@@ -1,7 +1,5 @@
 package flare.s3;
 
-import flare.s3.op.VirtualHostCheck;
-import flare.s3.route.ServerNames;
 import flare.auth.iam.SessionIssuer;
 import flare.auth.oidc.WebIdentities;
 import flare.config.MinioBehavior;
@@ -43,9 +41,11 @@ import flare.s3.op.ReplicaHandlers;
 import flare.s3.op.ReplicationHandlers;
 import flare.s3.op.TaggingHandler;
 import flare.s3.op.UnsupportedConfigHandlers;
+import flare.s3.op.VirtualHostCheck;
 import flare.s3.route.BucketRoute;
 import flare.s3.route.ObjectRoute;
 import flare.s3.route.Operation;
+import flare.s3.route.ServerNames;
 import flare.s3.route.ServiceRoute;
 import flare.s3.sts.StsAction;
 import flare.s3.sts.StsEndpoint;

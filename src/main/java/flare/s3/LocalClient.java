@@ -1,9 +1,7 @@
 package flare.s3;
 
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
-import flare.http.ProxySigns;
 import flare.auth.iam.Login;
+import flare.http.ProxySigns;
 import flare.model.BucketName;
 import flare.model.Fault;
 import flare.model.FlareException;
@@ -29,6 +27,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.http.javadsl.model.AttributeKeys;

@@ -9,7 +9,6 @@ import flare.http.AuditAttribute;
 import flare.http.ClientAddressResolver;
 import flare.http.GuardHeaders;
 import flare.http.Headers;
-import flare.http.ProxySigns;
 import flare.http.RawTarget;
 import flare.http.server.AuditedHandler;
 import flare.http.server.HttpServer;
@@ -91,8 +90,8 @@ public final class S3Endpoint implements Function<HttpRequest, CompletionStage<H
     private final Materializer materializer;
     private final Lazy<ObjectApiRoute> objectApi;
     private final WebsiteRoute websites;
+    private final OpenServerGuard openServer;
     private volatile @Nullable MinioAdminHandler minioAdminApi;
-    private volatile boolean rejectsProxied;
 
     public S3Endpoint(
             Services services,
@@ -129,6 +128,7 @@ public final class S3Endpoint implements Function<HttpRequest, CompletionStage<H
         this.telemetry = telemetry;
         this.materializer = materializer;
         this.objectApi = LazyRoutes.of(() -> new ObjectApiRoute(this, materializer));
+        this.openServer = new OpenServerGuard(this.handlers.names(), hosts, this.handlers.cors());
         this.websites = new WebsiteRoute(settings.s3().websiteDomain(), this.handlers);
     }
 
@@ -141,11 +141,6 @@ public final class S3Endpoint implements Function<HttpRequest, CompletionStage<H
         return telemetry.trace();
     }
 
-    /** Rejects requests with {@link ProxySigns} from now on. */
-    public void rejectProxiedRequests() {
-        rejectsProxied = true;
-    }
-
     /** Selects the operation of a request. The S3 route table is {@link Router#route}. */
     @FunctionalInterface
     interface Routing {
@@ -156,17 +151,21 @@ public final class S3Endpoint implements Function<HttpRequest, CompletionStage<H
     public CompletionStage<HttpResponse> apply(HttpRequest received) {
         HttpRequest request = ConsoleCookies.removeFrom(received);
         Headers headers = Headers.of(request.getHeaders());
-        if (rejectsProxied && ProxySigns.isProxied(request)) {
-            FlareException error = new FlareException(Fault.ACCESS_DENIED, ProxySigns.REJECTION);
-            return respond(
-                    request, headers, exchange -> CompletableFuture.completedStage(errorResponse(exchange, error)));
-        }
         if (websites.matches(headers)) {
             return respond(
                     request,
                     headers,
                     exchange -> step(exchange, () -> websites.serve(exchange))
                             .exceptionally(failure -> WebsiteRoute.errorResponse(exchange, failure)));
+        }
+        Optional<FlareException> rejection = access.isOpen()
+                ? openServer.checkConnection(request, headers, clientAddresses.isTrusted(peer(request)))
+                : Optional.empty();
+        if (rejection.isPresent()) {
+            return respond(
+                    request,
+                    headers,
+                    exchange -> CompletableFuture.completedStage(errorResponse(exchange, rejection.get())));
         }
         return ObjectApiRoute.matches(headers) && !hosts.isBelowDomain(headers)
                 ? objectApi.get().apply(request, headers)
@@ -309,6 +308,16 @@ public final class S3Endpoint implements Function<HttpRequest, CompletionStage<H
         S3Request head = new S3Request(
                 exchange.requestInfo(), exchange.origin(), exchange.arrived(), method, target, headers, hostBucket);
         VirtualHostCheck.requireKey(operation, head);
+        Optional<String> page = access.isOpen() ? OpenServerGuard.page(headers) : Optional.empty();
+        return page.isEmpty()
+                ? authenticateAndHandle(exchange, operation, head, authenticator)
+                : openServer
+                        .requireAllowed(page.get(), operation, method, headers)
+                        .thenCompose(allowed -> authenticateAndHandle(exchange, operation, head, authenticator));
+    }
+
+    private CompletionStage<HttpResponse> authenticateAndHandle(
+            Exchange exchange, Operation operation, S3Request head, Authenticator authenticator) {
         return authenticator.authenticate(operation, head, exchange.body()).thenCompose(request -> {
             AuditIdentity.record(exchange.audit(), request.principal());
             amzHeaders.check(request.head().headers(), operation.route());

@@ -4,6 +4,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import flare.http.token.TokenLocation;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -11,8 +12,10 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.file.Files;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 
 /** Client for the admin API of a process under test. */
 final class Admin {
@@ -134,6 +137,14 @@ final class Admin {
     private static String text(HttpRequest.Builder request) throws IOException {
         try {
             HttpResponse<String> response = HTTP.send(request.build(), BodyHandlers.ofString());
+            Optional<TokenLocation> token =
+                    response.headers().firstValue(TokenLocation.HEADER).flatMap(TokenLocation::parse);
+            if (token.isPresent()) {
+                request.setHeader(
+                        "Authorization",
+                        "Bearer " + Files.readString(token.get().file()).strip());
+                response = HTTP.send(request.build(), BodyHandlers.ofString());
+            }
             // A slow operation gets status 200 before its result is known, so the body may still hold an error.
             if (response.statusCode() != 200 || response.body().stripLeading().startsWith("{\"error\":\"")) {
                 throw new IOException("status " + response.statusCode() + ": " + response.body());

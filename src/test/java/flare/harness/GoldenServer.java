@@ -392,13 +392,9 @@ final class GoldenServer {
     }
 
     void order(URI admin, String path, String json) throws Exception {
-        HttpResponse<String> response = http.send(
-                HttpRequest.newBuilder(admin.resolve(path))
-                        .header("Content-Type", "application/json")
-                        .PUT(BodyPublishers.ofString(json))
-                        .build(),
-                BodyHandlers.ofString());
-        assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
+        Admin.send(HttpRequest.newBuilder(admin.resolve(path))
+                .header("Content-Type", "application/json")
+                .PUT(BodyPublishers.ofString(json)));
     }
 
     private static Signer signer(String key, String secret) {

@@ -1,7 +1,9 @@
 package flare.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import flare.StartFailedException;
 import flare.auth.iam.UserService;
 import flare.config.Settings;
 import flare.metadata.Command;
@@ -11,7 +13,6 @@ import flare.metadata.StartupWrites;
 import flare.metadata.UnwritableMetadata;
 import flare.model.BucketName;
 import flare.model.CanonicalId;
-import flare.model.NodeId;
 import flare.model.user.AccessCredentials;
 import flare.model.user.UserName;
 import flare.model.user.UserProfile;
@@ -29,6 +30,8 @@ class RootCredentialsFlagTest {
     private static final UUID OWN_NODE = new UUID(1, 1);
     private static final CanonicalId ANNA = new CanonicalId("a".repeat(CanonicalId.LENGTH));
     private static final Settings OPEN = Settings.load("");
+    private static final Settings SECURED =
+            Settings.load("flare.s3 { root-access-key = admin, root-secret-key = password }");
 
     private final InMemoryMetadata metadata = new InMemoryMetadata();
     private final StartupWrites writes = new StartupWrites();
@@ -61,19 +64,16 @@ class RootCredentialsFlagTest {
     }
 
     @Test
-    void detectsAndRemembersANetworkAddress() {
-        NodeId node = addNode(OWN_NODE, "http://192.0.2.1:9000");
-        assertThat(detectsMissing()).isTrue();
-        await(metadata.submit(new Command.UpdateNode(node, URI.create("http://127.0.0.1:9000"), 2)));
+    void detectsANetworkAddress() {
+        addNode(OWN_NODE, "http://192.0.2.1:9000");
         assertThat(detectsMissing()).isTrue();
     }
 
     @Test
     void recordsTheCredentialsOfAStartThatCouldNotWrite() {
         UnwritableMetadata starting = new UnwritableMetadata(metadata);
-        Settings secured = Settings.load("flare.s3 { root-access-key = admin, root-secret-key = password }");
 
-        RootCredentialsFlag.recordOrDetectMissing(false, secured, starting, Set.of(OWN_NODE), writes);
+        RootCredentialsFlag.recordOrRequire(false, SECURED, starting, Set.of(OWN_NODE), writes);
         starting.acceptWrites();
         await(writes.whenCommitted());
 
@@ -81,30 +81,28 @@ class RootCredentialsFlagTest {
     }
 
     @Test
-    void keepsTheNetworkAddressIfTheProcessStopsBeforeTheFlagIsStored() {
-        NodeId node = addNode(OWN_NODE, "http://192.0.2.1:9000");
-        var moveToLoopback = new Command.UpdateNode(node, URI.create("http://127.0.0.1:9000"), 2);
-        StartupWrites stopped = new StartupWrites();
-        RootCredentialsFlag.recordOrDetectMissing(
-                false, OPEN, new UnwritableMetadata(metadata), Set.of(OWN_NODE), stopped);
+    void tracesAreIgnoredOnceTheCredentialsAreRemoved() {
+        await(metadata.submit(new Command.CreateBucket(new BucketName("photos"), ANNA.value())));
+        RootCredentialsFlag.remove(metadata, writes);
+        await(writes.whenCommitted());
+        assertThat(detectsMissing()).isFalse();
 
-        CompletionStage<?> whilePending = stopped.guard(metadata).submit(moveToLoopback);
-        stopped.close();
-        CompletionStage<?> whileStopping = stopped.guard(metadata).submit(moveToLoopback);
-
+        RootCredentialsFlag.recordOrRequire(false, SECURED, metadata, Set.of(OWN_NODE), writes);
+        await(writes.whenCommitted());
         assertThat(detectsMissing()).isTrue();
-        assertThat(whilePending).isCompletedExceptionally();
-        assertThat(whileStopping).isCompletedExceptionally();
     }
 
-    private NodeId addNode(UUID uuid, String url) {
-        return await(metadata.submit(new Command.AddNode(uuid, URI.create(url), "", 1)));
+    private void addNode(UUID uuid, String url) {
+        await(metadata.submit(new Command.AddNode(uuid, URI.create(url), "", 1)));
     }
 
     private boolean detectsMissing() {
         boolean isSet = await(metadata.read(new Query.GetWorker(RootCredentialsFlag.NAME)))
                 .paused();
-        return RootCredentialsFlag.recordOrDetectMissing(isSet, OPEN, metadata, Set.of(OWN_NODE), writes);
+        return catchThrowableOfType(
+                        StartFailedException.class,
+                        () -> RootCredentialsFlag.recordOrRequire(isSet, OPEN, metadata, Set.of(OWN_NODE), writes))
+                != null;
     }
 
     private static <T> T await(CompletionStage<T> stage) {

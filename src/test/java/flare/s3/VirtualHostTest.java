@@ -335,10 +335,11 @@ class VirtualHostTest {
         "loki, loki.logging.svc.cluster.internal"
     })
     void acceptsOwnNameThatStartsLikeABucket(String bucket, String host) throws IOException {
-        try (TestPort port =
-                new TestPort(EndpointAccess.open(Clock.systemUTC()), "flare.http.public-url = \"http://public.internal\"")) {
+        try (TestPort port = new TestPort(
+                EndpointAccess.open(Clock.systemUTC()), "flare.http.public-url = \"http://public.internal\"")) {
             assertThat(port.send("PUT", "/" + bucket, "").statusCode()).isEqualTo(200);
-            assertThat(port.send("GET /object HTTP/1.1\r\nHost: " + host + "\r\n\r\n").status())
+            assertThat(port.send("GET /object HTTP/1.1\r\nHost: " + host + "\r\n\r\n")
+                            .status())
                     .isEqualTo(200);
         }
     }

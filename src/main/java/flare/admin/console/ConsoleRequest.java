@@ -5,6 +5,7 @@ import flare.http.AuditAttribute;
 import flare.http.ClientAddressResolver;
 import flare.http.GuardHeaders;
 import flare.http.Headers;
+import flare.http.ProxySigns;
 import flare.http.RawTarget;
 import flare.http.server.HttpServer;
 import flare.model.Origin;
@@ -76,7 +77,7 @@ record ConsoleRequest(HttpRequest http, Headers headers, RawTarget target, Strin
                     "GET, HEAD, POST, PUT, DELETE", "The console does not support cross-origin requests");
         }
         boolean local = AdminAccess.isAddressedToLoopback(http);
-        if (open && !local) {
+        if (open && (!local || ProxySigns.isProxied(http))) {
             throw new ConsoleException(
                     403,
                     "This server has no credentials, so the console is available only on this machine. Open"

@@ -24,6 +24,7 @@ import flare.admin.json.S3Address;
 import flare.http.AuditAttribute;
 import flare.http.GuardHeaders;
 import flare.http.server.LazyRoutes;
+import flare.http.token.TokenLocation;
 import flare.telemetry.audit.AuditEntry;
 import flare.telemetry.audit.AuditField;
 import flare.util.Lazy;
@@ -113,7 +114,7 @@ public final class AdminPort {
 
     private Route route(
             ProcessStatus process, ClusterDoctor doctor, MetricsExporter metrics, List<AdminRoutes> cluster) {
-        Route health = mount(new HealthRoutes(process, () -> stopping, request -> verdict(request) == Verdict.GRANTED));
+        Route health = mount(new HealthRoutes(process, () -> stopping, AdminPort::mayMonitor));
         Route local = mount(new ProcessRoutes(process, doctor, metrics));
         Route restricted = cluster.stream().map(AdminPort::mount).reduce(local, Route::orElse);
         Route all = concat(
@@ -228,15 +229,11 @@ public final class AdminPort {
                 : reject();
     }
 
-    private static Route checkAccess(HttpRequest request, Route inner) {
+    private Route checkAccess(HttpRequest request, Route inner) {
         return switch (verdict(request)) {
             case GRANTED -> inner;
-            case TOKEN_REQUIRED ->
-                complete(ErrorResponses.of(
-                                StatusCodes.UNAUTHORIZED,
-                                "Missing or invalid admin token. Send the value of flare.admin.token as"
-                                        + " 'Authorization: Bearer TOKEN'")
-                        .addHeader(RawHeader.create("WWW-Authenticate", "Bearer realm=\"flare\"")));
+            case MONITORING -> request.getUri().path().equals("/metrics") ? inner : complete(tokenRequired(request));
+            case TOKEN_REQUIRED -> complete(tokenRequired(request));
             case CLOSED ->
                 complete(ErrorResponses.of(
                         StatusCodes.FORBIDDEN,
@@ -247,8 +244,23 @@ public final class AdminPort {
                         ErrorResponses.of(
                                 StatusCodes.FORBIDDEN,
                                 "Without a token, the admin API accepts only requests to 127.0.0.1 or localhost that do not"
-                                        + " come from a web page. For other requests, set flare.admin.token and send the token"));
+                                        + " come from a web page or through a proxy. For other requests, set flare.admin.token and send the token"));
         };
+    }
+
+    private HttpResponse tokenRequired(HttpRequest request) {
+        HttpResponse response = ErrorResponses.of(
+                        StatusCodes.UNAUTHORIZED,
+                        "Missing or invalid admin token. Send 'Authorization: Bearer TOKEN' with the value of"
+                                + " flare.admin.token, or else with the content of the file admin-token in the server's data directory")
+                .addHeader(RawHeader.create("WWW-Authenticate", "Bearer realm=\"flare\""));
+        return access.locateToken(request)
+                .map(location -> response.addHeader(RawHeader.create(TokenLocation.HEADER, location.header())))
+                .orElse(response);
+    }
+
+    private static boolean mayMonitor(HttpRequest request) {
+        return verdict(request) == Verdict.GRANTED || verdict(request) == Verdict.MONITORING;
     }
 
     private static Verdict verdict(HttpRequest request) {

@@ -73,8 +73,10 @@ public final class RequestContext {
     /** Returns a builder with the condition keys for the principal, its connection and the current time. */
     public static Builder builder(Principal principal, Origin origin, Instant now) {
         // Strip the zone id, such as "%eth0", from an IPv6 address.
-        Optional<String> sourceIp = origin.hidesClient() ? Optional.of(HIDDEN_ADDRESS.get(0)) : Optional.ofNullable(origin.address())
-                .map(address -> address.getHostAddress().split("%", 2)[0]);
+        Optional<String> sourceIp = origin.hidesClient()
+                ? Optional.of(HIDDEN_ADDRESS.get(0))
+                : Optional.ofNullable(origin.address())
+                        .map(address -> address.getHostAddress().split("%", 2)[0]);
         Builder builder = builder()
                 .put("aws:SourceIp", sourceIp)
                 .put("aws:SecureTransport", Boolean.toString(origin.secure()))

@@ -1,6 +1,7 @@
 package flare.cli.common;
 
 import flare.admin.json.ErrorBody;
+import flare.http.token.TokenLocation;
 import flare.util.Json;
 import flare.util.io.RenewingHttpClient;
 import flare.util.io.SecretFile;
@@ -34,17 +35,30 @@ final class AdminClient {
     private final Duration requestTimeout;
     private @Nullable HttpClient reusedClient;
     private final String notFoundHint;
+    private final boolean readsLocalToken;
+    private Optional<String> located = Optional.empty();
 
     /**
      * @param admin the URL of the admin API
      * @param token called for each request, because a starting server may not have written its token file yet
      * @param notFoundHint a sentence that is added to the error message for status 404, or an empty string
+     * @param readsLocalToken true if the server may name the file that contains its token
      */
-    AdminClient(String admin, Supplier<Optional<String>> token, Duration requestTimeout, String notFoundHint) {
+    AdminClient(
+            String admin,
+            Supplier<Optional<String>> token,
+            Duration requestTimeout,
+            String notFoundHint,
+            boolean readsLocalToken) {
+        this.readsLocalToken = readsLocalToken;
         this.admin = admin;
         this.token = token;
         this.requestTimeout = requestTimeout;
         this.notFoundHint = notFoundHint;
+    }
+
+    Optional<String> token() {
+        return located.or(token);
     }
 
     /** Returns the body of a successful response. */
@@ -54,6 +68,22 @@ final class AdminClient {
         }
         HttpClient client = reusedClient;
         HttpResponse<InputStream> response = exchange(client, path, request);
+        Optional<TokenLocation> location = response.headers()
+                .firstValue(TokenLocation.HEADER)
+                .filter(header -> readsLocalToken)
+                .flatMap(TokenLocation::parse);
+        if (response.statusCode() == 401 && location.isPresent()) {
+            response.body().close();
+            located = LocalToken.find(location.get(), target(path).getPort());
+            if (located.isEmpty()) {
+                throw new CommandFailedException(
+                        ExitCode.FAILURE,
+                        "Missing or invalid admin token. The server has stored it in "
+                                + location.get().file()
+                                + ". Run the command as the server's user or with sudo, or set FLARE_ADMIN_TOKEN.");
+            }
+            response = exchange(client, path, request);
+        }
         InputStream body = new ResponseStream(response.body(), client, admin, IDLE_TIMEOUT);
         if (response.statusCode() != 200) {
             try (body) {
@@ -73,7 +103,7 @@ final class AdminClient {
     }
 
     private HttpResponse<InputStream> exchange(HttpClient client, String path, HttpRequest.Builder request) {
-        token.get().ifPresent(found -> authorize(request, found));
+        token().ifPresent(found -> authorize(request, found));
         HttpRequest built = request.uri(target(path)).build();
         try {
             return client.send(built, BodyHandlers.ofInputStream());
@@ -104,7 +134,7 @@ final class AdminClient {
 
     private static void authorize(HttpRequest.Builder request, String token) {
         try {
-            request.header("Authorization", "Bearer " + SecretFile.clean(token));
+            request.setHeader("Authorization", "Bearer " + SecretFile.clean(token));
         } catch (IllegalArgumentException e) {
             throw new CommandFailedException(
                     ExitCode.USAGE, "The token contains a character that is not allowed in an HTTP header.");
@@ -136,7 +166,7 @@ final class AdminClient {
             }
             return status == 401
                     ? "Missing or invalid admin token. Set FLARE_ADMIN_TOKEN to the server's flare.admin.token."
-                            + " A server with flare.peers stores its token in the file admin-token in its data"
+                            + " Without that setting, the server stores its token in the file admin-token in its data"
                             + " directory: run the command as root on that machine, or set FLARE_DATA_DIR."
                             + " Commands read that file only if they connect to a loopback address."
                     : error;

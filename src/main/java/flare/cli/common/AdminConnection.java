@@ -31,7 +31,7 @@ public final class AdminConnection {
     private static final Duration OPERATION_TIMEOUT = Duration.ofHours(1);
 
     private static final Pattern LOOPBACK =
-            Pattern.compile("http://(127\\.[0-9.]+|localhost|\\[::1])([:/]|$)", Pattern.CASE_INSENSITIVE);
+            Pattern.compile("https?://(127\\.[0-9.]+|localhost|\\[::1])([:/]|$)", Pattern.CASE_INSENSITIVE);
 
     @Option(
             names = "--admin",
@@ -91,7 +91,7 @@ public final class AdminConnection {
      * the token: this connection uses TLS or loopback, but the new connection would use neither.
      */
     public Optional<AdminConnection> to(String url) {
-        Optional<String> used = findToken();
+        Optional<String> used = client().token();
         boolean isTokenSafe = isPrivate(admin) && used.isPresent();
         if (isTokenSafe && !isPrivate(url)) {
             return Optional.empty();
@@ -105,14 +105,15 @@ public final class AdminConnection {
         return Optional.of(other);
     }
 
-    /** The token of the local server is never sent to an address that the user has given for another machine. */
     private Optional<String> findToken() {
-        if (token != null && !token.isEmpty()) {
-            return Optional.of(token);
-        }
-        return LOOPBACK.matcher(admin).lookingAt()
+        return usesLocalToken()
                 ? LocalToken.find(System.getenv("FLARE_DATA_DIR"))
-                : Optional.empty();
+                : Optional.ofNullable(token).filter(given -> !given.isEmpty());
+    }
+
+    /** The token of the local server is never sent to an address that the user has given for another machine. */
+    private boolean usesLocalToken() {
+        return (token == null || token.isEmpty()) && LOOPBACK.matcher(admin).lookingAt();
     }
 
     private static boolean isPrivate(String url) {
@@ -325,7 +326,7 @@ public final class AdminConnection {
     /** Returns the shared client. A client per request would accumulate threads and connections while a command polls. */
     private AdminClient client() {
         if (client == null) {
-            client = new AdminClient(admin, this::findToken, requestTimeout, notFoundHint);
+            client = new AdminClient(admin, this::findToken, requestTimeout, notFoundHint, usesLocalToken());
         }
         return client;
     }

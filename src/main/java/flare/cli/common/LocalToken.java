@@ -1,6 +1,7 @@
 package flare.cli.common;
 
 import flare.config.AdminSettings;
+import flare.http.token.TokenLocation;
 import flare.util.io.SecretFile;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -9,7 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Finds the admin token that a cluster member on this machine has stored in its data directory. */
+/** Finds the admin token that a server on this machine has stored in its data directory. */
 final class LocalToken {
 
     /** The default data directories of a manually started server and of the systemd service. */
@@ -25,6 +26,14 @@ final class LocalToken {
                         .filter(file -> Files.isRegularFile(file) && Files.isReadable(file))
                         .findFirst()
                         .map(LocalToken::read);
+    }
+
+    /** Returns the token in the file that a server has named, if this user may read it and the server knows it. */
+    static Optional<String> find(TokenLocation location, int port) {
+        return Optional.of(location.file())
+                .filter(file -> Files.isRegularFile(file) && Files.isReadable(file))
+                .map(LocalToken::read)
+                .filter(token -> location.confirms(token, port));
     }
 
     private static String read(Path file) {

@@ -9,20 +9,29 @@ import flare.data.store.StoreIdentity.Expected;
 import flare.util.io.IoReason;
 import java.io.Closeable;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermission;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * An exclusively locked data directory. On open, a new directory is formatted, the start count (incarnation) is
  * incremented, and leftover temporary files are removed. On a disk that is marked as failed, nothing is changed.
  */
 final class StoreDirectory implements Closeable {
+
+    private static final Logger LOG = LoggerFactory.getLogger(StoreDirectory.class);
+    private static final Set<PosixFilePermission> PRIVATE = PosixFilePermissions.fromString("rwx------");
 
     private final FailStopDisk disk;
     private final StoreLayout layout;
@@ -53,6 +62,8 @@ final class StoreDirectory implements Closeable {
                 if (!writable) {
                     return new StoreDirectory(disk, layout, lock, found);
                 }
+                Stream.of(layout.chunks(), layout.temporary(), layout.trash(), layout.packs())
+                        .forEach(StoreDirectory::makePrivate);
                 empty(layout.temporary(), disk);
                 StoreIdentity now = found.nextIncarnation();
                 writeIdentity(now, disk, layout);
@@ -63,6 +74,21 @@ final class StoreDirectory implements Closeable {
             }
         } catch (IOException e) {
             throw new DataNodeException(Kind.REFUSED, "Cannot open " + layout.root() + ": " + IoReason.of(e), e);
+        }
+    }
+
+    /** Keeps other accounts out of a directory with object data. The root may be a mount point, and is not changed. */
+    private static void makePrivate(Path directory) {
+        try {
+            if (Files.isDirectory(directory)
+                    && !Files.getPosixFilePermissions(directory).equals(PRIVATE)) {
+                Files.setPosixFilePermissions(directory, PRIVATE);
+            }
+        } catch (IOException | UnsupportedOperationException e) {
+            LOG.warn(
+                    "Cannot make {} private: {}. Other accounts on this machine may read its data.",
+                    directory,
+                    e.toString());
         }
     }
 
@@ -234,6 +260,7 @@ final class StoreDirectory implements Closeable {
         }
         if (disk.failure().isEmpty()) {
             disk.createDirectory(layout.packs());
+            makePrivate(layout.packs());
             disk.syncDirectory(layout.root());
         }
         return identity.salt().orElseThrow();

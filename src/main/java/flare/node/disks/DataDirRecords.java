@@ -142,7 +142,7 @@ public final class DataDirRecords {
         }
         attempted = record;
         try {
-            Files.createDirectories(directory);
+            DurableFiles.createPrivateDirectory(directory);
             if (record.cluster().isPresent()) {
                 record.write(file(record));
                 DurableFiles.sync(directory.resolve(".."));

@@ -1,7 +1,5 @@
 package flare.object.service;
 
-import java.nio.charset.StandardCharsets;
-import java.util.UUID;
 import flare.metadata.ChangeCommand;
 import flare.metadata.ChangeCommand.Narrowing;
 import flare.metadata.ChangeQuery;
@@ -28,10 +26,12 @@ import flare.object.common.Buckets;
 import flare.object.common.Failures;
 import flare.object.common.ObjectEnvironment;
 import flare.object.rules.NotificationRules;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;

@@ -308,7 +308,9 @@ public final class Authorization implements Authorizer {
         };
         return new FlareException(
                 Fault.ACCESS_DENIED,
-                deniedMessage(principal, request.action()) + reason + (request.context().hidesClient() ? PROXY_ADVICE : ""),
+                deniedMessage(principal, request.action())
+                        + reason
+                        + (request.context().hidesClient() ? PROXY_ADVICE : ""),
                 new PolicyDenial(request, explanation));
     }
 

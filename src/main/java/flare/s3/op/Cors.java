@@ -117,6 +117,14 @@ public final class Cors {
                 });
     }
 
+    /** Returns true if a rule of the bucket allows the method for the origin. */
+    public CompletionStage<Boolean> allows(BucketName bucket, String origin, String method) {
+        return buckets.find(bucket)
+                .thenApply(found -> found.flatMap(Cors::rules)
+                        .flatMap(rules -> rules.findMatch(new CorsRules.Request(origin, method, List.of())))
+                        .isPresent());
+    }
+
     private static Optional<CorsRules> rules(BucketInfo bucket) {
         return bucket.document(DocumentKind.CORS).map(CorsRules::parse);
     }

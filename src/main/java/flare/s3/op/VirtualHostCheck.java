@@ -80,7 +80,8 @@ public final class VirtualHostCheck {
             return handler.get();
         }
         List<BucketName> candidates = BucketHosts.candidateBuckets(host);
-        boolean namesSameBucket = operation.inBucket().filter(candidates::contains).isPresent();
+        boolean namesSameBucket =
+                operation.inBucket().filter(candidates::contains).isPresent();
         if (candidates.isEmpty() || (namesSameBucket && operation.route() != BucketRoute.CREATE_BUCKET)) {
             return handler.get();
         }

@@ -58,7 +58,9 @@ public final class ServerNames {
             return true;
         }
         String label = machine.get().split("\\.", 2)[0];
-        return host.startsWith(label + ".") && !host.equals(label + ".localhost") && !host.startsWith(label + "." + label);
+        return host.startsWith(label + ".")
+                && !host.equals(label + ".localhost")
+                && !host.startsWith(label + "." + label);
     }
 
     private static String readMachineName() {
