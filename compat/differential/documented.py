@@ -46,7 +46,7 @@ DOCUMENTED = [
     Difference("Changing object tags with Signature Version 2", "(Put|Delete)ObjectTagging", "SignatureDoesNotMatch", ""),
     Difference("A preflight from an origin that is not allowed", "Preflight", r"^204 \|$", r"^40. \w+ \|$"),
     Difference("Reading back", "GetEmptyPolicy", "^200", "NoSuchBucketPolicy"),
-    Difference("Reading back", "GetExclusions", "^200 true", "^200$"),
+    Difference("Prefixes or folders excluded", "^mc version enable .* --excluded-prefixes", "^0", "^1"),
     Difference("Keys such as", "PutUnusualKey", "^400", "^200"),
     Difference("`mc admin config set`", "^mc admin config set s site", "^0", "^1"),
     Difference("`mc admin group info`", "^mc admin group info", "Policy: ,Status: disabled", "Status: disabled"),

@@ -40,7 +40,7 @@ def set_up_buckets(both: Comparison) -> None:
         "mb --with-lock s/locked",
         "retention set --default governance 1d s/locked",
         "mb s/spark",
-        "version enable s/spark --excluded-prefixes */_temporary --exclude-folders",
+        "version enable s/spark",
         "version suspend s/spark",
         "ilm rule add --expire-days 7 s/spark",
         "tag set s/spark team=data",
@@ -56,8 +56,8 @@ def set_up_buckets(both: Comparison) -> None:
         "rb --force s/legacy",
     ):
         both.mc(command)
-    both.mc("version enable s/spark --exclude-folders")
-    both.send(Request("GetExclusions", "GET", "/spark?versioning", compared=("ExcludeFolders",)))
+    both.mc("version enable s/spark")
+    both.mc("version enable s/spark --excluded-prefixes */_temporary")
     for access in ("download", "upload", "public", "none"):
         both.mc(f"anonymous set {access} s/app")
         both.mc("anonymous get s/app", r"is `\w+`")

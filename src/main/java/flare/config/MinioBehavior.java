@@ -27,7 +27,6 @@ public record MinioBehavior(Set<Rule> rules) {
         DIRECTORY_BUCKETS(false),
         LEADING_SLASHES(false),
         EMPTY_BUCKET_POLICY(false),
-        VERSIONING_EXCLUSIONS(false),
         OPTIONAL_PAYLOAD_HASH(false),
         UNKNOWN_ROLES(false),
         SESSION_POLICIES(true),

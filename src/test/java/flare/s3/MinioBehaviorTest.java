@@ -252,7 +252,7 @@ class MinioBehaviorTest {
     }
 
     @Test
-    void acceptsAnEmptyPolicyAndExclusionsFromVersioning() throws IOException {
+    void anEmptyPolicyRemovesThePolicy() throws IOException {
         try (UsersPort server = new UsersPort(COMPATIBLE)) {
             String bucket = server.bucketOf(server.root);
             server.root.send("PUT", bucket + "?policy", UsersPort.policy(bucket, "Allow", "'*'", "s3:ListBucket", ""));
@@ -260,15 +260,28 @@ class MinioBehaviorTest {
 
             assertThat(server.root.status("PUT", bucket + "?policy", UsersPort.policy()))
                     .isEqualTo(204);
-            server.root.send(
-                    "PUT",
-                    bucket + "?versioning",
-                    "<VersioningConfiguration><Status>Enabled</Status><ExcludedPrefixes><Prefix>tmp/</Prefix>"
-                            + "</ExcludedPrefixes></VersioningConfiguration>");
 
             assertThat(server.nobody.get(bucket)).isEqualTo(403);
-            assertThat(server.root.send("GET", bucket + "?versioning", "").body())
-                    .contains("Enabled");
+        }
+    }
+
+    @Test
+    void rejectsExclusionsFromVersioningUnlessTheyAreEmpty() throws IOException {
+        try (UsersPort server = new UsersPort(COMPATIBLE)) {
+            String target = server.bucketOf(server.root) + "?versioning";
+            String document = "<VersioningConfiguration><Status>Enabled</Status>%s</VersioningConfiguration>";
+            for (String exclusion : List.of(
+                    "<ExcludedPrefixes><Prefix>tmp/</Prefix></ExcludedPrefixes>",
+                    "<ExcludeFolders>true</ExcludeFolders>",
+                    "<ExcludeFolders>True</ExcludeFolders>")) {
+                UsersPort.assertError(
+                        server.root.send("PUT", target, document.formatted(exclusion)), 501, "NotImplemented");
+            }
+            assertThat(server.root.send("GET", target, "").body()).doesNotContain("Enabled");
+
+            String empty = "<ExcludedPrefixes/><ExcludeFolders>false</ExcludeFolders>";
+            assertThat(server.root.status("PUT", target, document.formatted(empty)))
+                    .isEqualTo(200);
         }
     }
 

@@ -2,31 +2,28 @@ package flare.s3.minio;
 
 import flare.auth.policy.Policy;
 import flare.config.MinioBehavior;
-import flare.model.BucketName;
+import flare.model.Fault;
+import flare.model.FlareException;
 import flare.util.xml.XmlElement;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Recognizes the forms of bucket settings that only MinIO accepts. */
 public final class MinioDocuments {
-    private static final Logger LOG = LoggerFactory.getLogger(MinioDocuments.class);
 
     private MinioDocuments() {}
 
-    /** Accepts exclusions from versioning without applying them, which keeps more versions than the client asked for. */
-    public static XmlElement parseVersioning(byte[] document, BucketName bucket, MinioBehavior minio) {
-        XmlElement root = XmlElement.parse(document, "VersioningConfiguration");
-        if (!minio.has(MinioBehavior.Rule.VERSIONING_EXCLUSIONS)) {
-            return root.allowOnly("Status", "MfaDelete");
+    /** Rejects exclusions from versioning, but accepts the empty elements that MinIO's clients write for none. */
+    public static XmlElement parseVersioning(byte[] document) {
+        XmlElement root = XmlElement.parse(document, "VersioningConfiguration")
+                .allowOnly("Status", "MfaDelete", "ExcludedPrefixes", "ExcludeFolders");
+        String folders = root.optionalValue("ExcludeFolders").orElse("");
+        if (!(folders.isEmpty() || folders.equalsIgnoreCase("false"))
+                || root.all("ExcludedPrefixes").stream().anyMatch(list -> !list.children().isEmpty())) {
+            throw new FlareException(
+                    Fault.NOT_IMPLEMENTED,
+                    "ExcludedPrefixes and ExcludeFolders are not implemented. Enable versioning without them, and add a"
+                            + " lifecycle rule that expires the noncurrent versions of those prefixes");
         }
-        if (!root.all("ExcludedPrefixes").isEmpty()
-                || root.optionalValue("ExcludeFolders").orElse("").equals("true")) {
-            LOG.warn(
-                    "Ignoring the exclusions from versioning in bucket {}, so all of its objects keep their old versions."
-                            + " Add a lifecycle rule that expires them (docs/lifecycle.md).",
-                    bucket);
-        }
-        return root.allowOnly("Status", "MfaDelete", "ExcludedPrefixes", "ExcludeFolders");
+        return root;
     }
 
     /** Returns true for a policy with an empty list of statements, which applications send to make a bucket private. */

@@ -226,7 +226,7 @@ public final class BucketHandlers {
 
     public CompletionStage<HttpResponse> setVersioning(BucketRef name, AuthorizedRequest request) {
         return bodies.read(request).thenCompose(document -> {
-            boolean enabled = parseVersioning(MinioDocuments.parseVersioning(document, name.name(), minio))
+            boolean enabled = parseVersioning(document)
                     == BucketInfo.Versioning.ENABLED;
             return withBucket(name, bucket -> buckets.setVersioning(bucket.id(), enabled))
                     .exceptionallyCompose(failure -> CompletableFuture.failedFuture(withS3Message(failure)))
@@ -235,11 +235,7 @@ public final class BucketHandlers {
     }
 
     static BucketInfo.Versioning parseVersioning(byte[] document) {
-        return parseVersioning(
-                XmlElement.parse(document, "VersioningConfiguration").allowOnly("Status", "MfaDelete"));
-    }
-
-    private static BucketInfo.Versioning parseVersioning(XmlElement root) {
+        XmlElement root = MinioDocuments.parseVersioning(document);
         String mfaDelete = root.optionalValue("MfaDelete").orElse("");
         if (mfaDelete.equals("Enabled")) {
             throw new FlareException(Fault.NOT_IMPLEMENTED, "MfaDelete is not implemented");
