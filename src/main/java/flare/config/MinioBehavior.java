@@ -26,6 +26,7 @@ public record MinioBehavior(Set<Rule> rules) {
 
         DIRECTORY_BUCKETS(false),
         LEADING_SLASHES(false),
+        COPY_SOURCES(false),
         EMPTY_BUCKET_POLICY(false),
         OPTIONAL_PAYLOAD_HASH(false),
         UNKNOWN_ROLES(false),

@@ -24,6 +24,7 @@ import flare.s3.authz.Authorization;
 import flare.s3.authz.AuthorizedRequest;
 import flare.s3.authz.RequestPermissions;
 import flare.s3.minio.DefaultCors;
+import flare.s3.minio.MinioCopySource;
 import flare.s3.op.VirtualHostCheck;
 import flare.s3.route.AmzHeaders;
 import flare.s3.route.BucketHosts;
@@ -328,7 +329,8 @@ public final class S3Endpoint implements Function<HttpRequest, CompletionStage<H
 
     private CompletionStage<HttpResponse> resolveAndHandle(
             Exchange exchange, Operation operation, AuthenticatedRequest request) {
-        return handlers.leadingSlashes().resolve(operation, request.head()).thenCompose(resolved -> {
+        S3Request decoded = MinioCopySource.resolve(request.head(), access.minio());
+        return handlers.leadingSlashes().resolve(operation, decoded).thenCompose(resolved -> {
             if (!resolved.operation().equals(operation)) {
                 exchange.setOperation(resolved.operation(), settings.s3().region());
             }

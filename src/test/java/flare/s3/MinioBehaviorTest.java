@@ -19,6 +19,7 @@ import java.time.format.DateTimeFormatter;
 import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
@@ -120,6 +121,42 @@ class MinioBehaviorTest {
             assertThat(server.root.status("PUT", bucket, "", "x-flare-leading-slashes", "keep"))
                     .isEqualTo(409);
         }
+    }
+
+    @Test
+    void readsACopySourceAsMinioDoesAndAuthorizesThatKey() throws IOException {
+        try (UsersPort server = new UsersPort(COMPATIBLE)) {
+            String bucket = server.bucketOf(server.root);
+            for (String key : List.of("a", "a%2Bb", "a%20b", "50%25%2B")) {
+                server.root.send("PUT", bucket + "/" + key, key);
+            }
+            Map<String, String> keys = Map.of(
+                    bucket + "/a+b", "a%2Bb",
+                    bucket + "/a%20b", "a%20b",
+                    bucket + "/a b", "a%20b",
+                    bucket + "/50%+", "50%25%2B",
+                    bucket + "/a+b?versionId=", "a%2Bb",
+                    "http://host:9000" + bucket + "/a+b", "a%2Bb");
+            for (var entry : keys.entrySet()) {
+                assertThat(copy(server.root, bucket, entry.getKey())).isEqualTo(200);
+                assertThat(server.root.send("GET", bucket + "/copy", "").body()).isEqualTo(entry.getValue());
+            }
+            // MinIO would copy the key "a".
+            assertThat(copy(server.root, bucket, bucket + "/a#b")).isEqualTo(400);
+            assertThat(copy(server.root, bucket, bucket + "/a?b=c")).isEqualTo(400);
+
+            TestCaller app = server.user(
+                    "app",
+                    'd',
+                    Optional.of(UsersPort.policy(
+                            "{'Effect': 'Allow', 'Action': 's3:*', 'Resource': '*'}",
+                            "{'Effect': 'Deny', 'Action': 's3:*', 'Resource': 'arn:aws:s3:::bucket-1/a+b'}")));
+            assertThat(copy(app, bucket, bucket + "/a+b")).isEqualTo(403);
+        }
+    }
+
+    private static int copy(TestCaller caller, String bucket, String source) throws IOException {
+        return caller.status("PUT", bucket + "/copy", "", "x-amz-copy-source", source);
     }
 
     private static String deleteObjects(TestCaller caller, String bucket, String key) throws IOException {
