@@ -28,6 +28,7 @@ public record MinioBehavior(Set<Rule> rules) {
         LEADING_SLASHES(false),
         COPY_SOURCES(false),
         EMPTY_BUCKET_POLICY(false),
+        LIFECYCLE_FORMS(false),
         OPTIONAL_PAYLOAD_HASH(false),
         UNKNOWN_ROLES(false),
         SESSION_POLICIES(true),

@@ -8,7 +8,6 @@ import flare.model.BucketInfo.DocumentKind;
 import flare.model.BucketName;
 import flare.model.BucketRef;
 import flare.model.ObjectKey;
-import flare.model.lifecycle.LifecycleDays;
 import flare.object.ObjectService;
 import flare.s3.authz.Authorization;
 import flare.s3.authz.AuthorizedRequest;
@@ -118,7 +117,7 @@ final class Handlers {
         this.lifecycles = new LifecycleHandlers(
                 services.buckets(),
                 buckets,
-                new LifecycleDays(settings.lifecycle().day()),
+                settings,
                 bodies);
         this.replication = new ReplicationHandlers(services.buckets(), buckets, bodies);
         this.objects = new ObjectHandlers(objects, lifecycles, replication, settings.object(), minio, materializer);

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.net.http.HttpResponse;
+import java.time.Clock;
+import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
@@ -248,5 +250,56 @@ class LifecycleConfigTest {
                 put(rule("a", ALL, "<Transition><Days>1</Days><StorageClass>GLACIER</StorageClass></Transition>"));
         assertError(transition, 501, "NotImplemented");
         assertThat(transition.body()).contains("all storage classes are stored the same way");
+    }
+
+    private static String noncurrent(String elements) {
+        return "<NoncurrentVersionExpiration>" + elements + "</NoncurrentVersionExpiration>";
+    }
+
+    @Test
+    void acceptsMiniosFormsOnlyWithItsBehavior() throws IOException {
+        String all = "<Filter></Filter>";
+        String logs = "<Filter><Prefix>logs/</Prefix></Filter>";
+        String oneDay = "<NoncurrentDays>1</NoncurrentDays>";
+        String many = noncurrent("<NewerNoncurrentVersions>200</NewerNoncurrentVersions>");
+        Map<String, String> stored = Map.of(
+                rule("a", "", DAYS), rule("a", all, DAYS),
+                rule("a", "<Filter><Tag><Key>k</Key></Tag></Filter>", DAYS),
+                        rule("a", "<Filter><Tag><Key>k</Key><Value></Value></Tag></Filter>", DAYS),
+                rule("a", "<Prefix/><Filter/>", DAYS),
+                        rule("a", "<Prefix></Prefix>", DAYS),
+                rule("a", "<Filter><And/><Prefix>logs/</Prefix><Tag/></Filter>", DAYS), rule("a", logs, DAYS),
+                rule("a", all, many), rule("a", all, many),
+                rule("a", all, many.replace("NewerN", "MaxN")), rule("a", all, many),
+                rule("a", all, noncurrent(oneDay + "<NewerNoncurrentVersions>0</NewerNoncurrentVersions>")),
+                        rule("a", all, noncurrent(oneDay)),
+                rule("a", all, DAYS.replace("</Days>", "</Days><ExpiredObjectAllVersions>false</ExpiredObjectAllVersions>")),
+                        rule("a", all, DAYS));
+        try (TestPort minio = new TestPort(EndpointAccess.open(Clock.systemUTC()), "flare.s3.minio-compatible = true")) {
+            for (var entry : stored.entrySet()) {
+                assertThat(put(entry.getKey()).statusCode()).as(entry.getKey()).isEqualTo(400);
+                assertThat(minio.send("PUT", "/object?lifecycle", document(entry.getKey()))
+                                .body())
+                        .isEmpty();
+                assertThat(minio.get("/object?lifecycle").body()).contains(entry.getValue());
+            }
+            for (String unclear : new String[] {
+                rule("a", "<Filter><And/></Filter>", DAYS),
+                rule("a", "<Filter><Tag/></Filter>", DAYS),
+                rule("a", "<Filter><And/><Prefix/></Filter>", DAYS),
+                rule("a", "<Filter><Tag><Value>v</Value></Tag><Prefix>p</Prefix></Filter>", DAYS),
+                rule("a", "<Filter>logs/</Filter>", DAYS),
+                rule("a", "<Prefix/><Filter>logs/</Filter>", DAYS),
+                rule("a", "<Prefix/>" + logs, DAYS),
+                rule("a", logs.replace("Filter", "filter"), DAYS),
+                rule("a", all, many.replace("200", "0")),
+                rule("a", all, many.replace("200", "501"))
+            }) {
+                assertThat(minio.send("PUT", "/object?lifecycle", document(unclear))
+                                .statusCode())
+                        .as(unclear)
+                        .isEqualTo(400);
+            }
+        }
     }
 }

@@ -8,6 +8,7 @@ import flare.metadata.wire.Operation;
 import flare.metadata.wire.Operation.CommandCase;
 import flare.metadata.wire.PassMidnightOrder;
 import flare.metadata.wire.SetLifecycleOrder;
+import flare.model.lifecycle.LifecycleRule.Noncurrent;
 import flare.model.lifecycle.LifecycleRules;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -65,9 +66,16 @@ final class LifecycleSpecs {
 
     /**
      * Requires level 5 for rules that are not normalized. A level 4 peer normalizes rules when it applies them, so it
-     * would store different bytes than a newer peer.
+     * would store different bytes than a newer peer. A peer below level 13 cannot decode a rule that keeps more
+     * versions than S3 allows.
      */
     private static int level(Command.SetLifecycle set) {
+        if (set.rules().stream()
+                .flatMap(rules -> rules.rules().stream())
+                .flatMap(rule -> rule.noncurrent().flatMap(Noncurrent::newerKept).stream())
+                .anyMatch(kept -> kept > Noncurrent.MAX_KEPT_IN_S3)) {
+            return 13;
+        }
         boolean normalized = set.rules()
                 .map(rules -> LifecycleCodec.encode(rules).equals(LifecycleCodec.encode(rules.normalized())))
                 .orElse(true);

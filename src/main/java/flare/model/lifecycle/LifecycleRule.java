@@ -103,7 +103,10 @@ public record LifecycleRule(
      */
     public record Noncurrent(Optional<Integer> days, Optional<Integer> newerKept) {
 
-        public static final int MAX_KEPT = 100;
+        public static final int MAX_KEPT_IN_S3 = 100;
+
+        /** Half of the versions of a key that a lifecycle pass examines, which leaves the rest for delete markers. */
+        public static final int MAX_KEPT = 500;
 
         public Noncurrent {
             boolean valid =

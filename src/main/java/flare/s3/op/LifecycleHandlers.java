@@ -1,5 +1,7 @@
 package flare.s3.op;
 
+import flare.config.MinioBehavior;
+import flare.config.Settings;
 import flare.http.HttpDate;
 import flare.model.BucketId;
 import flare.model.BucketRef;
@@ -35,12 +37,14 @@ public final class LifecycleHandlers {
     private final BucketService service;
     private final BucketHandlers buckets;
     private final LifecycleDays days;
+    private final MinioBehavior minio;
     private final DocumentBody bodies;
 
-    public LifecycleHandlers(BucketService service, BucketHandlers buckets, LifecycleDays days, DocumentBody bodies) {
+    public LifecycleHandlers(BucketService service, BucketHandlers buckets, Settings settings, DocumentBody bodies) {
         this.service = service;
         this.buckets = buckets;
-        this.days = days;
+        this.days = new LifecycleDays(settings.lifecycle().day());
+        this.minio = MinioBehavior.of(settings.s3());
         this.bodies = bodies;
     }
 
@@ -62,7 +66,7 @@ public final class LifecycleHandlers {
                     HeaderList.TRANSITION_SIZE + " must be one of " + MINIMUM_SIZES + ", but is '" + minimumSize + "'");
         }
         return bodies.read(request).thenCompose(document -> {
-            LifecycleRules rules = LifecycleXml.parse(document, minimumSize);
+            LifecycleRules rules = LifecycleXml.parse(document, minimumSize, minio.has(MinioBehavior.Rule.LIFECYCLE_FORMS));
             return buckets.withBucket(name, bucket -> service.setLifecycle(bucket.id(), Optional.of(rules)))
                     .thenApply(done -> Responses.empty(200).addHeader(minimumSize(rules)));
         });

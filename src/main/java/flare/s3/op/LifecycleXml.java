@@ -29,6 +29,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
@@ -44,18 +45,34 @@ final class LifecycleXml {
 
     private LifecycleXml() {}
 
-    /** Parses the rules. Throws {@link FlareException} if they are invalid or use transitions (not implemented). */
-    static LifecycleRules parse(byte[] document, String minimumSize) {
-        return parse(document, minimumSize, () -> UUID.randomUUID().toString());
+    /**
+     * Parses the rules. Throws {@link FlareException} if they are invalid or use transitions (not implemented).
+     *
+     * @param minio true to accept MinIO's forms and limits too
+     */
+    static LifecycleRules parse(byte[] document, String minimumSize, boolean minio) {
+        Supplier<String> newId = () -> UUID.randomUUID().toString();
+        return parse(
+                document,
+                minimumSize,
+                rule -> minio
+                        ? rule(MinioLifecycle.toS3(rule), Noncurrent.MAX_KEPT, newId)
+                        : rule(rule, Noncurrent.MAX_KEPT_IN_S3, newId));
     }
 
-    /** Numbers the rules that have no ID instead of giving them random IDs, so that the result can be compared. */
+    /**
+     * Numbers the rules that have no ID instead of giving them random IDs, so that the result can be compared. Accepts
+     * every document that a bucket can return.
+     */
     static LifecycleRules parseWithStableIds(byte[] document) {
         AtomicInteger count = new AtomicInteger();
-        return parse(document, LifecycleRules.DEFAULT_MINIMUM_SIZE, () -> "unnamed-rule-" + count.incrementAndGet());
+        return parse(
+                document,
+                LifecycleRules.DEFAULT_MINIMUM_SIZE,
+                rule -> rule(rule, Noncurrent.MAX_KEPT, () -> "unnamed-rule-" + count.incrementAndGet()));
     }
 
-    private static LifecycleRules parse(byte[] document, String minimumSize, Supplier<String> newId) {
+    private static LifecycleRules parse(byte[] document, String minimumSize, Function<XmlElement, LifecycleRule> parser) {
         XmlElement root = XmlElement.parse(document, ROOT, MAX_ELEMENTS).allowOnly("Rule");
         List<XmlElement> listed = root.all("Rule");
         if (listed.isEmpty() || listed.size() > LifecycleRules.MAX_RULES) {
@@ -63,7 +80,7 @@ final class LifecycleXml {
                     + " rules, but has " + listed.size());
         }
         Set<String> ids = new HashSet<>();
-        List<LifecycleRule> rules = RuleList.parse(listed, "Lifecycle rule", rule -> rule(rule, newId));
+        List<LifecycleRule> rules = RuleList.parse(listed, "Lifecycle rule", parser);
         for (LifecycleRule rule : rules) {
             if (!ids.add(rule.id())) {
                 throw FlareException.ofArgument(
@@ -73,7 +90,7 @@ final class LifecycleXml {
         return new LifecycleRules(rules, minimumSize);
     }
 
-    private static LifecycleRule rule(XmlElement rule, Supplier<String> newId) {
+    private static LifecycleRule rule(XmlElement rule, int maxKept, Supplier<String> newId) {
         if (!rule.all("Transition").isEmpty()
                 || !rule.all("NoncurrentVersionTransition").isEmpty()) {
             throw new FlareException(
@@ -93,7 +110,7 @@ final class LifecycleXml {
         Filter filter = filter(rule);
         Optional<Expiration> expiration = rule.child("Expiration").flatMap(LifecycleXml::expiration);
         Optional<Noncurrent> noncurrent =
-                rule.child("NoncurrentVersionExpiration").map(LifecycleXml::noncurrent);
+                rule.child("NoncurrentVersionExpiration").map(action -> noncurrent(action, maxKept));
         Optional<Integer> abort = rule.child("AbortIncompleteMultipartUpload")
                 .map(action -> days(action.allowOnly("DaysAfterInitiation").only("DaysAfterInitiation")));
         if (expiration.isEmpty() && noncurrent.isEmpty() && abort.isEmpty()) {
@@ -227,15 +244,15 @@ final class LifecycleXml {
         return settings == 0 ? Optional.empty() : Optional.of(new Expiration(days, date, markers));
     }
 
-    private static Noncurrent noncurrent(XmlElement action) {
+    private static Noncurrent noncurrent(XmlElement action, int maxKept) {
         MinioLifecycle.rejectExtensions(action);
         action.allowOnly("NoncurrentDays", "NewerNoncurrentVersions");
         Optional<Integer> days = action.child("NoncurrentDays").map(LifecycleXml::days);
         Optional<Integer> newerVersions = action.child("NewerNoncurrentVersions")
                 .map(element -> {
                     long number = number(element);
-                    if (number < 1 || number > Noncurrent.MAX_KEPT) {
-                        throw S3Errors.invalid(element.name(), element.text(), "between 1 and " + Noncurrent.MAX_KEPT);
+                    if (number < 1 || number > maxKept) {
+                        throw S3Errors.invalid(element.name(), element.text(), "between 1 and " + maxKept);
                     }
                     return (int) number;
                 });

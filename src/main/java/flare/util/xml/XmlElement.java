@@ -83,6 +83,15 @@ public final class XmlElement {
         }
     }
 
+    public static XmlElement of(String name, String text) {
+        return new XmlElement(name, text, List.of());
+    }
+
+    /** Returns an element with the same name and text, and other children. */
+    public XmlElement withChildren(List<XmlElement> others) {
+        return new XmlElement(name, text, others);
+    }
+
     public String name() {
         return name;
     }

@@ -10,13 +10,19 @@ import flare.metadata.HistoryCommand;
 import flare.metadata.IdentityCommand;
 import flare.metadata.wire.Operation.CommandCase;
 import flare.model.BlobId;
+import flare.model.BucketId;
 import flare.model.ChunkId;
 import flare.model.Fault;
 import flare.model.FlareException;
 import flare.model.NodeId;
+import flare.model.lifecycle.LifecycleRule;
+import flare.model.lifecycle.LifecycleRules;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class CommandSpecsTest {
@@ -48,6 +54,25 @@ class CommandSpecsTest {
         assertThatThrownBy(() -> CommandSpecs.of(website).allowedAt(7, website))
                 .hasMessageContaining("needs feature level 8, but the cluster is at level 7");
         assertThat(CommandSpecs.of(website).allowedAt(8, website)).isEqualTo(website);
+    }
+
+    @Test
+    void aLifecycleRuleThatKeepsMoreVersionsThanS3AllowsNeedsLevel13() {
+        assertThat(Stream.of(100, 101).map(kept -> {
+                    LifecycleRule rule = new LifecycleRule(
+                            "a",
+                            false,
+                            new LifecycleRule.Filter(
+                                    LifecycleRule.Form.SINGLE, Optional.empty(), Map.of(), Optional.empty(), Optional.empty()),
+                            Optional.empty(),
+                            Optional.of(new LifecycleRule.Noncurrent(Optional.empty(), Optional.of(kept))),
+                            Optional.empty());
+                    Command<?> set = new Command.SetLifecycle(
+                            new BucketId(1),
+                            Optional.of(new LifecycleRules(List.of(rule), LifecycleRules.DEFAULT_MINIMUM_SIZE)));
+                    return CommandSpecs.of(set).level(set);
+                }))
+                .containsExactly(4, 13);
     }
 
     @Test

@@ -59,11 +59,11 @@ public final class BucketDocumentTargets {
     }
 
     private static void lifecycle(byte[] input) {
-        LifecycleRules rules = LifecycleXml.parse(input, MINIMUM_SIZE);
+        LifecycleRules rules = LifecycleXml.parse(input, MINIMUM_SIZE, true);
         byte[] returned = LifecycleXml.write(rules);
         LifecycleRules again;
         try {
-            again = LifecycleXml.parse(returned, MINIMUM_SIZE);
+            again = LifecycleXml.parse(returned, MINIMUM_SIZE, true);
         } catch (FlareException e) {
             throw new AssertionError("the returned rules are rejected", e);
         }
