@@ -49,6 +49,16 @@ class MinioBehaviorTest {
         }
     }
 
+    @Test
+    void creatingABucketAgainSucceedsOnlyForTheLegacyRegion() throws IOException {
+        try (UsersPort server = new UsersPort(COMPATIBLE)) {
+            assertThat(server.root.status("PUT", "/app", IN_IRELAND)).isEqualTo(200);
+
+            UsersPort.assertError(server.root.send("PUT", "/app", IN_IRELAND), 409, "BucketAlreadyOwnedByYou");
+            assertThat(server.root.status("PUT", "/app", "")).isEqualTo(200);
+        }
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"", COMPATIBLE})
     void aClientCanDiscoverAConfiguredRegionAndMustThenUseIt(String mode) throws IOException {

@@ -115,21 +115,27 @@ public final class BucketHandlers {
     }
 
     public CompletionStage<HttpResponse> create(BucketRef name, AuthorizedRequest request) {
-        return readConfiguration(request).thenCompose(tags -> {
+        return readConfiguration(request).thenCompose(configuration -> {
+            Map<String, String> tags = configuration.tags();
             CompletionStage<Void> allowed = tags.isEmpty()
                     ? CompletableFuture.completedFuture(null)
                     : request.permissions().tagCheck().allow(tags);
             return allowed.thenCompose(done -> initialConfig.of(request, tags))
-                    .thenCompose(documents -> createBucket(name, documents, request))
+                    .thenCompose(documents -> createBucket(name, configuration.region(), documents, request))
                     .thenApply(done -> Responses.empty(200)
                             .addHeader(RawHeader.create("Location", "/" + name))
                             .addHeader(arn(name)));
         });
     }
 
-    /** Reads the CreateBucketConfiguration and returns its tags. */
-    private CompletionStage<Map<String, String>> readConfiguration(AuthorizedRequest request) {
-        return bodies.read(request).thenApply(body -> body.length == 0 ? Map.of() : parseConfiguration(body));
+    /** @param region the region that the client asked for, which is the server's unless the body names another */
+    private record Configuration(String region, Map<String, String> tags) {}
+
+    private CompletionStage<Configuration> readConfiguration(AuthorizedRequest request) {
+        return bodies.read(request)
+                .thenApply(body -> body.length == 0
+                        ? new Configuration(settings.s3().region(), Map.of())
+                        : parseConfiguration(body));
     }
 
     private static HttpHeader arn(BucketRef bucket) {
@@ -138,7 +144,7 @@ public final class BucketHandlers {
     }
 
     private CompletionStage<Void> createBucket(
-            BucketRef name, Map<DocumentKind, Document> documents, AuthorizedRequest request) {
+            BucketRef name, String region, Map<DocumentKind, Document> documents, AuthorizedRequest request) {
         return buckets.create(
                         name.name(),
                         request.principal().owner().orElse(""),
@@ -151,10 +157,10 @@ public final class BucketHandlers {
                             && documents.containsKey(DocumentKind.NO_LEADING_SLASHES)) {
                         Map<DocumentKind, Document> others = new EnumMap<>(documents);
                         others.remove(DocumentKind.NO_LEADING_SLASHES);
-                        return createBucket(name, others, request);
+                        return createBucket(name, region, others, request);
                     }
                     boolean alreadyOwned = S3Errors.of(failure).fault() == Fault.BUCKET_ALREADY_OWNED
-                            && settings.s3().region().equals(LEGACY_REGION);
+                            && region.equals(LEGACY_REGION);
                     return alreadyOwned
                             ? withBucket(name, bucket -> {
                                 NewBucketConfig.requireSame(
@@ -165,13 +171,18 @@ public final class BucketHandlers {
                 });
     }
 
-    private Map<String, String> parseConfiguration(byte[] document) {
+    private Configuration parseConfiguration(byte[] document) {
         XmlElement configuration = requireSupported(XmlElement.parse(document, "CreateBucketConfiguration"));
         requireRegion(configuration);
-        return configuration
-                .child("Tags")
-                .map(set -> TagSet.of(set, BucketConfigHandlers.MAX_TAGS))
-                .orElse(Map.of());
+        return new Configuration(
+                configuration
+                        .optionalValue("LocationConstraint")
+                        .filter(region -> !region.isEmpty())
+                        .orElse(settings.s3().region()),
+                configuration
+                        .child("Tags")
+                        .map(set -> TagSet.of(set, BucketConfigHandlers.MAX_TAGS))
+                        .orElse(Map.of()));
     }
 
     /** Rejects unknown elements and the elements that request a directory bucket. */
