@@ -114,11 +114,7 @@ final class Handlers {
         DocumentBody bodies = new DocumentBody(settings.http(), materializer);
         this.buckets = new BucketHandlers(
                 services.buckets(), owners, new NewBucketConfig(services, settings, minio), settings, bodies);
-        this.lifecycles = new LifecycleHandlers(
-                services.buckets(),
-                buckets,
-                settings,
-                bodies);
+        this.lifecycles = new LifecycleHandlers(services.buckets(), buckets, settings, bodies);
         this.replication = new ReplicationHandlers(services.buckets(), buckets, bodies);
         this.objects = new ObjectHandlers(objects, lifecycles, replication, settings.object(), minio, materializer);
         this.configs = new BucketConfigHandlers(buckets, bodies);

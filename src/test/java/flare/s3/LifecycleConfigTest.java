@@ -266,16 +266,21 @@ class LifecycleConfigTest {
                 rule("a", "", DAYS), rule("a", all, DAYS),
                 rule("a", "<Filter><Tag><Key>k</Key></Tag></Filter>", DAYS),
                         rule("a", "<Filter><Tag><Key>k</Key><Value></Value></Tag></Filter>", DAYS),
-                rule("a", "<Prefix/><Filter/>", DAYS),
-                        rule("a", "<Prefix></Prefix>", DAYS),
+                rule("a", "<Prefix/><Filter/>", DAYS), rule("a", "<Prefix></Prefix>", DAYS),
                 rule("a", "<Filter><And/><Prefix>logs/</Prefix><Tag/></Filter>", DAYS), rule("a", logs, DAYS),
                 rule("a", all, many), rule("a", all, many),
                 rule("a", all, many.replace("NewerN", "MaxN")), rule("a", all, many),
                 rule("a", all, noncurrent(oneDay + "<NewerNoncurrentVersions>0</NewerNoncurrentVersions>")),
                         rule("a", all, noncurrent(oneDay)),
-                rule("a", all, DAYS.replace("</Days>", "</Days><ExpiredObjectAllVersions>false</ExpiredObjectAllVersions>")),
+                rule(
+                                "a",
+                                all,
+                                DAYS.replace(
+                                        "</Days>",
+                                        "</Days><ExpiredObjectAllVersions>false</ExpiredObjectAllVersions>")),
                         rule("a", all, DAYS));
-        try (TestPort minio = new TestPort(EndpointAccess.open(Clock.systemUTC()), "flare.s3.minio-compatible = true")) {
+        try (TestPort minio =
+                new TestPort(EndpointAccess.open(Clock.systemUTC()), "flare.s3.minio-compatible = true")) {
             for (var entry : stored.entrySet()) {
                 assertThat(put(entry.getKey()).statusCode()).as(entry.getKey()).isEqualTo(400);
                 assertThat(minio.send("PUT", "/object?lifecycle", document(entry.getKey()))

@@ -17,7 +17,8 @@ public final class MinioDocuments {
                 .allowOnly("Status", "MfaDelete", "ExcludedPrefixes", "ExcludeFolders");
         String folders = root.optionalValue("ExcludeFolders").orElse("");
         if (!(folders.isEmpty() || folders.equalsIgnoreCase("false"))
-                || root.all("ExcludedPrefixes").stream().anyMatch(list -> !list.children().isEmpty())) {
+                || root.all("ExcludedPrefixes").stream()
+                        .anyMatch(list -> !list.children().isEmpty())) {
             throw new FlareException(
                     Fault.NOT_IMPLEMENTED,
                     "ExcludedPrefixes and ExcludeFolders are not implemented. Enable versioning without them, and add a"

@@ -159,8 +159,8 @@ public final class BucketHandlers {
                         others.remove(DocumentKind.NO_LEADING_SLASHES);
                         return createBucket(name, region, others, request);
                     }
-                    boolean alreadyOwned = S3Errors.of(failure).fault() == Fault.BUCKET_ALREADY_OWNED
-                            && region.equals(LEGACY_REGION);
+                    boolean alreadyOwned =
+                            S3Errors.of(failure).fault() == Fault.BUCKET_ALREADY_OWNED && region.equals(LEGACY_REGION);
                     return alreadyOwned
                             ? withBucket(name, bucket -> {
                                 NewBucketConfig.requireSame(
@@ -237,8 +237,7 @@ public final class BucketHandlers {
 
     public CompletionStage<HttpResponse> setVersioning(BucketRef name, AuthorizedRequest request) {
         return bodies.read(request).thenCompose(document -> {
-            boolean enabled = parseVersioning(document)
-                    == BucketInfo.Versioning.ENABLED;
+            boolean enabled = parseVersioning(document) == BucketInfo.Versioning.ENABLED;
             return withBucket(name, bucket -> buckets.setVersioning(bucket.id(), enabled))
                     .exceptionallyCompose(failure -> CompletableFuture.failedFuture(withS3Message(failure)))
                     .thenApply(done -> Responses.empty(200));

@@ -66,7 +66,8 @@ public final class LifecycleHandlers {
                     HeaderList.TRANSITION_SIZE + " must be one of " + MINIMUM_SIZES + ", but is '" + minimumSize + "'");
         }
         return bodies.read(request).thenCompose(document -> {
-            LifecycleRules rules = LifecycleXml.parse(document, minimumSize, minio.has(MinioBehavior.Rule.LIFECYCLE_FORMS));
+            LifecycleRules rules =
+                    LifecycleXml.parse(document, minimumSize, minio.has(MinioBehavior.Rule.LIFECYCLE_FORMS));
             return buckets.withBucket(name, bucket -> service.setLifecycle(bucket.id(), Optional.of(rules)))
                     .thenApply(done -> Responses.empty(200).addHeader(minimumSize(rules)));
         });

@@ -72,7 +72,8 @@ final class LifecycleXml {
                 rule -> rule(rule, Noncurrent.MAX_KEPT, () -> "unnamed-rule-" + count.incrementAndGet()));
     }
 
-    private static LifecycleRules parse(byte[] document, String minimumSize, Function<XmlElement, LifecycleRule> parser) {
+    private static LifecycleRules parse(
+            byte[] document, String minimumSize, Function<XmlElement, LifecycleRule> parser) {
         XmlElement root = XmlElement.parse(document, ROOT, MAX_ELEMENTS).allowOnly("Rule");
         List<XmlElement> listed = root.all("Rule");
         if (listed.isEmpty() || listed.size() > LifecycleRules.MAX_RULES) {

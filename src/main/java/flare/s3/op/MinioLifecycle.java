@@ -64,9 +64,9 @@ final class MinioLifecycle {
                     case "Tag" ->
                         child.child("Value").isPresent()
                                 ? child
-                                : child.withChildren(Stream.concat(
-                                                child.children().stream(), Stream.of(XmlElement.of("Value", "")))
-                                        .toList());
+                                : child.withChildren(
+                                        Stream.concat(child.children().stream(), Stream.of(XmlElement.of("Value", "")))
+                                                .toList());
                     default -> child;
                 })
                 .toList());
@@ -81,7 +81,8 @@ final class MinioLifecycle {
 
     private static XmlElement without(XmlElement parent, String name, String value) {
         return parent.withChildren(parent.children().stream()
-                .filter(child -> !(child.name().equals(name) && child.text().strip().equals(value)))
+                .filter(child ->
+                        !(child.name().equals(name) && child.text().strip().equals(value)))
                 .toList());
     }
 

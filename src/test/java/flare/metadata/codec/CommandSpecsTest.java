@@ -63,7 +63,11 @@ class CommandSpecsTest {
                             "a",
                             false,
                             new LifecycleRule.Filter(
-                                    LifecycleRule.Form.SINGLE, Optional.empty(), Map.of(), Optional.empty(), Optional.empty()),
+                                    LifecycleRule.Form.SINGLE,
+                                    Optional.empty(),
+                                    Map.of(),
+                                    Optional.empty(),
+                                    Optional.empty()),
                             Optional.empty(),
                             Optional.of(new LifecycleRule.Noncurrent(Optional.empty(), Optional.of(kept))),
                             Optional.empty());
