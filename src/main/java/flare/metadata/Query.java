@@ -14,6 +14,7 @@ import flare.model.ObjectKey;
 import flare.model.ObjectPart;
 import flare.model.PartInfo;
 import flare.model.Quota;
+import flare.model.TimeGaps;
 import flare.model.UploadId;
 import flare.model.UploadInfo;
 import flare.model.UploadRef;
@@ -63,6 +64,8 @@ public sealed interface Query<R> {
 
     /** Returns the log time, which is used to date new objects. See {@link Command.ResetTime}. */
     record GetTime() implements Query<Instant> {}
+
+    record GetTimeGaps() implements Query<TimeGaps> {}
 
     /** Lists all nodes with their usage, including REMOVED nodes. */
     record ListNodes() implements Query<List<NodeUsage>> {}

@@ -2,7 +2,6 @@ package flare.harness;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
-import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
@@ -14,8 +13,10 @@ import java.time.temporal.ChronoUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** Starts a single server once with a clock that is 400 days ahead. */
+/** Runs a single server with a clock that is 400 days ahead. */
 @Tag("full")
 class ClockAheadTest {
 
@@ -49,27 +50,33 @@ class ClockAheadTest {
         }
     }
 
-    @Test
-    void historySurvivesAStartWithAFutureClock() throws Exception {
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void nothingExpiresAfterAJumpAndTheDatesFollowItsCorrection(boolean restarts) throws Exception {
         assumeTrue(FakeClock.isInstalled(), "the package faketime is not installed");
         try (ServerProcess server = new ServerProcess("server", directory.resolve("server"))) {
             FakeClock clock = FakeClock.of(server);
-            dateOfNewObject(server.start().awaitReady());
-            long point = Admin.post(server, "/admin/history/enable?bucket=object&keep=7d")
-                    .path("oldestPoint")
-                    .asLong();
-            assertThat(new ObjectClient(() -> server.object("/")).delete("key")).isEqualTo(204);
-            server.stop();
+            UnexpiredData.prepare(server);
+            UnexpiredData data = new UnexpiredData(server.start().awaitReady());
 
             clock.wrongBy(AHEAD);
-            server.start().awaitReady();
-            await().atMost(Duration.ofMinutes(2))
-                    .until(() -> Admin.get(server, "/admin/status").toString().contains("History ignores that time"));
+            if (restarts) {
+                server.stop();
+                server.start().awaitReady();
+            }
+            data.awaitDate(AHEAD);
+            data.add();
+            assertThat(data.findLost()).isEmpty();
+            assertThat(server.log()).contains("clock jumped");
 
-            assertThat(Admin.get(server, "/admin/history/preview?bucket=object&point=" + point)
-                            .at("/totals/recovered")
-                            .asInt())
-                    .isOne();
+            server.kill();
+            server.start().awaitReady();
+            assertThat(data.findLost()).isEmpty();
+
+            clock.wrongBy(Duration.ZERO);
+            data.awaitDate(Duration.ZERO);
+            data.add();
+            assertThat(data.findLost()).isEmpty();
         }
     }
 

@@ -5,8 +5,10 @@ import flare.background.worker.Worker;
 import flare.config.ChangeSettings;
 import flare.metadata.ChangeCommand;
 import flare.metadata.ChangeQuery;
+import flare.metadata.Query;
 import flare.model.BucketId;
 import flare.model.ByteSize;
+import flare.model.TimeGaps;
 import flare.model.change.ChangeLog;
 import java.time.Duration;
 import java.time.Instant;
@@ -104,7 +106,10 @@ public final class TrimWorker implements Worker {
         metrics.setDiscarded(metadata.readLocal(new ChangeQuery.CountDiscarded()));
         if (!unneededTrimmed) {
             Instant now = clock.get();
-            logs.stream().filter(log -> log.isTrimmable(now)).forEach(log -> schedule(log, NO_LIMIT));
+            TimeGaps gaps = logs.isEmpty() ? TimeGaps.NONE : metadata.readLocal(new Query.GetTimeGaps());
+            logs.stream()
+                    .filter(log -> log.isTrimmable(gaps.discount(log.oldest().orElse(now), now)))
+                    .forEach(log -> schedule(log, NO_LIMIT));
         }
         unneededTrimmed = !pending.isEmpty();
         if (pending.isEmpty()) {

@@ -102,6 +102,8 @@ public final class EntryCodec {
                 .setStampMillis(time.stampMillis())
                 .setSurelyMillis(time.earliestMillis() == Long.MAX_VALUE ? 0 : time.earliestMillis())
                 .setDisputed(time.disputed())
+                .setWitnessedMillis(time.witnessedMillis())
+                .setLatestMillis(time.latestMillis())
                 .build()
                 .toByteArray();
         ByteArrayOutputStream joined = new ByteArrayOutputStream(encoded.length + stamp.length);
@@ -154,7 +156,12 @@ public final class EntryCodec {
         }
         long earliest = entry.getSurelyMillis();
         return new Entry(
-                new LogTime(entry.getStampMillis(), earliest == 0 ? Long.MAX_VALUE : earliest, entry.getDisputed()),
+                new LogTime(
+                        entry.getStampMillis(),
+                        earliest == 0 ? Long.MAX_VALUE : earliest,
+                        entry.getDisputed(),
+                        entry.getWitnessedMillis(),
+                        entry.getLatestMillis()),
                 commands);
     }
 }

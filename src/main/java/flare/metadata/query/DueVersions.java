@@ -5,12 +5,14 @@ import flare.metadata.Query;
 import flare.metadata.codec.ValueCodec;
 import flare.metadata.rows.Family;
 import flare.metadata.rows.Keys;
+import flare.metadata.rows.MetaRows;
 import flare.metadata.rows.RowReader;
 import flare.metadata.rows.RowScan;
 import flare.metadata.rows.VersionRows;
 import flare.metadata.wire.ObjectRow;
 import flare.model.BucketId;
 import flare.model.ObjectKey;
+import flare.model.lifecycle.LifecycleDays;
 import flare.model.lifecycle.LifecycleRule.Noncurrent;
 import flare.model.lifecycle.LifecycleRules;
 import flare.model.lifecycle.LifecycleRules.Due;
@@ -39,6 +41,7 @@ final class DueVersions {
     private final Query.ListDueVersions list;
     private final BucketId bucket;
     private final Optional<Query.NumberedRules> numbered;
+    private final LifecycleDays days;
     private final Optional<Instant> processedUntil;
     private final boolean hasOlderVersions;
     private final Map<VersionKey, Query.DueVersion> due = new LinkedHashMap<>();
@@ -52,6 +55,10 @@ final class DueVersions {
         this.list = list;
         this.bucket = list.bucket();
         this.numbered = lifecycles.rules(bucket);
+        this.days = list.days()
+                .excluding(
+                        MetaRows.timeGaps(rows),
+                        numbered.map(Query.NumberedRules::number).orElse(0L));
         this.processedUntil = lifecycles.processedUntil(bucket);
         this.hasOlderVersions = lifecycles.hasOlderVersions(bucket);
     }
@@ -85,7 +92,7 @@ final class DueVersions {
         ranges.add(new Range(
                 Keys.recheck(bucket, 0, 0, noKey),
                 Keys.recheck(bucket, list.midnight().toEpochMilli() + 1, 0, noKey)));
-        for (Window window : LifecycleWindows.of(rules, processedUntil, list.midnight(), list.days())) {
+        for (Window window : LifecycleWindows.of(rules, processedUntil, list.midnight(), days)) {
             ranges.add(new Range(Keys.ages(bucket, window.fromMillis()), Keys.ages(bucket, window.toMillis())));
         }
         return ranges;
@@ -145,9 +152,9 @@ final class DueVersions {
 
     private void evaluateNewest(ObjectKey key, ObjectRow row, LifecycleRules rules) {
         if (!row.getDeleteMarker()) {
-            rules.ofCurrent(version(key, row), list.days()).ifPresent(match -> add(key, row, 0, match));
+            rules.ofCurrent(version(key, row), days).ifPresent(match -> add(key, row, 0, match));
         } else if (versions.isAlone(bucket, key, row)) {
-            rules.ofExpiredMarker(key, written(row), list.days()).ifPresent(match -> add(key, row, 0, match));
+            rules.ofExpiredMarker(key, written(row), days).ifPresent(match -> add(key, row, 0, match));
         }
     }
 
@@ -174,7 +181,7 @@ final class DueVersions {
 
     private void evaluateNoncurrent(
             ObjectKey key, ObjectRow row, ObjectRow successor, int newer, LifecycleRules rules) {
-        rules.ofNoncurrent(version(key, row), written(successor), newer, list.days())
+        rules.ofNoncurrent(version(key, row), written(successor), newer, days)
                 .ifPresent(match -> add(key, row, successor.getVersion(), match));
     }
 

@@ -79,6 +79,7 @@ public final class StateQueries {
                     Query.GetLifecycle.class,
                     (queries, query) -> queries.lifecycles.rules(queries.bucket(query.bucket())))
             .onQuery(Query.GetCluster.class, (queries, query) -> queries.cluster())
+            .onQuery(Query.GetTimeGaps.class, (queries, query) -> MetaRows.timeGaps(queries.rows))
             .onQuery(Query.GetTime.class, (queries, query) -> MetaRows.time(queries.rows))
             .onQuery(Query.GetMasterKeys.class, (queries, query) -> MetaRows.masterKeys(queries.rows))
             .onQuery(Query.GetCounts.class, (queries, query) -> queries.counts())

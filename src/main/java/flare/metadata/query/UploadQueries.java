@@ -144,7 +144,9 @@ final class UploadQueries {
     Query.OldUploads old(Query.ListOldUploads list) {
         CopyQueries.checkLimit(list.limit());
         long now = nowMillis();
-        long createdBefore = now - list.maxAge().toMillis();
+        long createdBefore = MetaRows.timeGaps(rows)
+                .start(Instant.ofEpochMilli(now), list.maxAge())
+                .toEpochMilli();
         byte[] from = list.after().map(id -> Keys.number(id.number() + 1)).orElse(Keys.FIRST);
         List<Query.OldUpload> due = new ArrayList<>();
         try (RowScan scan = rows.scan(Family.UPLOAD_ID, from, Keys.LAST)) {
@@ -200,6 +202,8 @@ final class UploadQueries {
         if (premature || rules.filter(known -> known.rules().abortsUploads()).isEmpty()) {
             return due;
         }
+        LifecycleDays days =
+                list.days().excluding(MetaRows.timeGaps(rows), rules.get().number());
         byte[] all = Keys.bucket(list.bucket());
         try (RowScan scan = rows.scan(Family.UPLOAD, all, Keys.prefixEnd(all))) {
             while (due.size() < list.limit() && scan.next()) {
@@ -209,7 +213,7 @@ final class UploadQueries {
                         .getCreatedMillis();
                 rules.get()
                         .rules()
-                        .ofUpload(key, Instant.ofEpochMilli(created), list.days())
+                        .ofUpload(key, Instant.ofEpochMilli(created), days)
                         .filter(match -> !match.at().isAfter(list.midnight()))
                         .ifPresent(match -> due.add(new Query.DueUpload(
                                 id,

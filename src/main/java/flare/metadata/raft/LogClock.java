@@ -2,18 +2,14 @@ package flare.metadata.raft;
 
 import flare.metadata.Command;
 import flare.metadata.codec.LogTime;
-import flare.model.text.Durations;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
 import java.util.stream.LongStream;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Computes the log time with which the leader stamps its entries. It is the median of the voters' clocks, so one wrong
@@ -23,28 +19,26 @@ import org.slf4j.LoggerFactory;
  * <p>Log time does not advance until the clocks of a majority are known. With an even number of clocks, the earlier of
  * the middle two is used, because expiring late is safer than expiring early. This class is thread-safe.
  *
- * <p>A process that runs all voters has only its own clock. For object locks and other deadlines that must not pass
- * early, it uses the wall-clock time at startup plus the elapsed monotonic time. A clock jump or a suspend therefore
- * cannot end a lock.
+ * <p>Each entry also carries the running time since the previous one, from which the state machine detects downtime and
+ * clock jumps. Below the feature level for that, a process that runs all voters protects object locks with a lower bound:
+ * the wall-clock time at startup plus the elapsed monotonic time.
  */
 final class LogClock {
 
-    private static final Logger LOG = LoggerFactory.getLogger(LogClock.class);
-
     private static final long TOLERANCE_MILLIS = Command.ResetTime.TOLERANCE.toMillis();
-
-    private static final long WARN_JUMP_MILLIS = Duration.ofHours(1).toMillis();
 
     /**
      * Network and queueing delays make the reported clocks lag. The leader prefers its own clock if it is at most this far
      * ahead of the median, so that a change is not dated before its request.
      */
-    private static final long MAX_REPORT_DELAY_MILLIS = 1_000;
+    private static final long MAX_REPORT_DELAY_MILLIS = LogTime.PRECISION.toMillis();
 
     /** Limits {@link #awaitsClocks}, because older versions never report their clocks. */
     static final Duration CLOCK_WAIT = Duration.ofSeconds(15);
 
     private record Wait(long logMillis, long endMillis) {}
+
+    private record Issued(long stampMillis, long monotonicMillis) {}
 
     private final long own;
     private final Clock clock;
@@ -52,11 +46,11 @@ final class LogClock {
     /** Offset of the local wall clock from the monotonic clock at startup. */
     private final long startOffsetMillis;
 
-    private final AtomicBoolean warned = new AtomicBoolean();
     /** Last known offset of each other member's wall clock from the local monotonic clock. */
     private final Map<Long, Long> offsetMillis = new ConcurrentHashMap<>();
 
     private volatile Wait wait = new Wait(0, 0);
+    private volatile Issued issued = new Issued(-1, 0);
 
     LogClock(long own, Clock clock, LongSupplier nanoTime) {
         this.own = own;
@@ -103,15 +97,37 @@ final class LogClock {
         if (members.contains(own) && members.stream().allMatch(member -> member == own)) {
             long steadyMillis = monotonicMillis() + startOffsetMillis;
             earliestMillis = Math.min(stampMillis, steadyMillis + TOLERANCE_MILLIS);
-            if (stampMillis - earliestMillis > WARN_JUMP_MILLIS && warned.compareAndSet(false, true)) {
-                LOG.warn(
-                        "The system clock jumped forward by {} while Flare was running. Object lock expiry ignores the"
-                                + " jump until this process is restarted. Check the clock before you restart.",
-                        Durations.format(Duration.ofMillis(clock.millis() - steadyMillis)));
-            }
         }
         boolean isAhead = Math.max(stampMillis, logMillis) - earliestMillis > TOLERANCE_MILLIS;
-        return new LogTime(stampMillis, isAhead ? earliestMillis : Long.MAX_VALUE, isDisputed(members));
+        return new LogTime(
+                stampMillis,
+                isAhead ? earliestMillis : Long.MAX_VALUE,
+                isDisputed(members),
+                knowsMajority(members) ? witness(stampMillis, logMillis) : 0,
+                latestMillis(members, stampMillis));
+    }
+
+    /** Returns the running time since the last applied entry. It is known only if this process stamped that entry last. */
+    private long witness(long stampMillis, long logMillis) {
+        Issued previous = issued;
+        long now = monotonicMillis();
+        issued = new Issued(stampMillis, now);
+        return previous.stampMillis() == logMillis ? Math.max(1, now - previous.monotonicMillis()) : 1;
+    }
+
+    /**
+     * Returns the latest time that a credible clock shows, or 0 if that is close to the timestamp. The local clock is
+     * credible unless a majority contradicts it by more than the delay of a report can explain.
+     */
+    private long latestMillis(Collection<Long> members, long stampMillis) {
+        long now = monotonicMillis();
+        long latest = clock.millis();
+        if (knowsMajority(members)) {
+            long[] known = sortedOffsets(members, now);
+            long upperMedian = now + known[known.length / 2];
+            latest = latest - stampMillis > TOLERANCE_MILLIS ? upperMedian : Math.max(latest, upperMedian);
+        }
+        return latest - stampMillis > MAX_REPORT_DELAY_MILLIS ? latest : 0;
     }
 
     private boolean isDisputed(Collection<Long> members) {

@@ -12,6 +12,7 @@ import flare.model.BucketId;
 import flare.model.BucketName;
 import flare.model.Fault;
 import flare.model.FlareException;
+import flare.model.TimeGaps;
 import flare.model.history.BucketHistory;
 import flare.model.history.Moment;
 import java.nio.ByteBuffer;
@@ -38,6 +39,7 @@ public final class HistoryRows {
     private final RowReader rows;
     private final HistoryRowOrBuilder state;
     private final long bucket;
+    private @Nullable TimeGaps gaps;
 
     public HistoryRows(RowReader rows, HistoryRowOrBuilder state) {
         this.rows = rows;
@@ -217,11 +219,19 @@ public final class HistoryRows {
         } else if (runningJob().filter(job -> first >= job.getPointSequence()).isPresent()) {
             return Optional.empty();
         } else if (first < state.getNext()) {
-            return Optional.of(Instant.ofEpochMilli(millis(record(first), first) + state.getKeepMillis()));
+            Instant changed = Instant.ofEpochMilli(millis(record(first), first));
+            return Optional.of(gaps().end(changed, Duration.ofMillis(state.getKeepMillis())));
         }
         return state.getKeepMillis() == 0 || state.hasDeleted()
                 ? Optional.of(Instant.ofEpochMilli(state.getJobEndedMillis()).plus(RESULT_LIFETIME))
                 : Optional.empty();
+    }
+
+    private TimeGaps gaps() {
+        if (gaps == null) {
+            gaps = MetaRows.timeGaps(rows);
+        }
+        return gaps;
     }
 
     public Optional<HistoryJobRow> runningJob() {

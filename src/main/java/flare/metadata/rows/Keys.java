@@ -21,6 +21,7 @@ public final class Keys {
     public static final byte[] CLUSTER = name("cluster");
     public static final byte[] COUNTERS = name("counters");
     public static final byte[] MASTER_KEYS = name("master-keys");
+    public static final byte[] TIME_GAPS = name("time-gaps");
     public static final byte[] DEFAULT_HISTORY = name("default-history");
     static final byte[] ENDED = name("ended/");
 

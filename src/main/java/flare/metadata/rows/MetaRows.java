@@ -4,6 +4,8 @@ import flare.metadata.Query;
 import flare.metadata.codec.KeyCodec;
 import flare.metadata.wire.MasterKeysRow;
 import flare.metadata.wire.PositionRow;
+import flare.metadata.wire.TimeGapsRow;
+import flare.model.TimeGaps;
 import flare.model.encryption.KmsKey;
 import flare.model.encryption.MasterKey;
 import flare.model.encryption.WrappedKey;
@@ -24,6 +26,15 @@ public final class MetaRows {
                         ? 0
                         : EntryBatch.parse(Family.META, position, PositionRow.parser())
                                 .getStampMillis());
+    }
+
+    public static TimeGaps timeGaps(RowReader rows) {
+        byte[] row = rows.get(Family.META, Keys.TIME_GAPS);
+        return row == null
+                ? TimeGaps.NONE
+                : new TimeGaps(EntryBatch.parse(Family.META, row, TimeGapsRow.parser()).getGapsList().stream()
+                        .map(gap -> new TimeGaps.Gap(gap.getFromMillis(), gap.getToMillis(), gap.getVersion()))
+                        .toList());
     }
 
     public static Query.MasterKeys masterKeys(RowReader rows) {

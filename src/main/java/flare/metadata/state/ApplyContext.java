@@ -5,19 +5,29 @@ import flare.metadata.codec.EntryCodec;
 import flare.metadata.codec.Envelope;
 import flare.metadata.codec.LogTime;
 import flare.metadata.rows.EntryBatch;
+import flare.metadata.rows.Family;
+import flare.metadata.rows.Keys;
+import flare.metadata.rows.MetaRows;
 import flare.metadata.state.ReplicatedState.Position;
+import flare.metadata.wire.ClusterValue;
+import flare.metadata.wire.ObjectRow;
+import flare.metadata.wire.TimeGapsRow;
 import flare.model.Fault;
 import flare.model.FlareException;
+import flare.model.TimeGaps;
 import java.time.Instant;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** The state shared by the commands of one log entry while they are applied. */
 public final class ApplyContext {
 
     private final EntryBatch batch;
     private final Position position;
-    private final long clockMillis;
-    private LogTime time;
+    private final long lastMillis;
+    private final LogTime stamped;
+    private long nowMillis;
+    private @Nullable TimeGaps gaps;
     private Command<?> command = Envelope.NO_EFFECT;
     private int versionOffset;
     private int commandCount;
@@ -28,8 +38,9 @@ public final class ApplyContext {
     ApplyContext(EntryBatch batch, Position position, LogTime stamped, long lastMillis) {
         this.batch = batch;
         this.position = position;
-        this.clockMillis = stamped.stampMillis();
-        this.time = new LogTime(Math.max(clockMillis, lastMillis), stamped.earliestMillis(), stamped.disputed());
+        this.stamped = stamped;
+        this.lastMillis = lastMillis;
+        this.nowMillis = Math.max(stamped.stampMillis(), lastMillis);
     }
 
     public EntryBatch batch() {
@@ -41,26 +52,71 @@ public final class ApplyContext {
     }
 
     long nowMillis() {
-        return time.stampMillis();
+        return nowMillis;
+    }
+
+    /** Returns the log time of the previous entry. */
+    long lastMillis() {
+        return lastMillis;
+    }
+
+    /** Returns the time as the leader reported it. */
+    LogTime stamped() {
+        return stamped;
     }
 
     /** Returns the time on the voters' clocks. Unlike the log time, it goes back with them. */
     Instant clock() {
-        return Instant.ofEpochMilli(clockMillis);
+        return Instant.ofEpochMilli(stamped.stampMillis());
     }
 
     boolean isTimeDisputed() {
-        return time.disputed();
+        return stamped.disputed();
     }
 
-    /** Returns a lower bound on the real time. Object locks use it, so that a fast clock cannot end them early. */
+    /** Returns the log time, or the clocks' time if that is earlier. Nothing may expire by a later time. */
     Instant earliestNow() {
-        return Instant.ofEpochMilli(Math.min(time.stampMillis(), time.earliestMillis()));
+        // The gaps replace the leader's own bound, which would not advance past a suspend until the next restart.
+        boolean usesClock =
+                stamped.earliestMillis() != Long.MAX_VALUE && stamped.witnessedMillis() > 0 && recordsTimeGaps();
+        return Instant.ofEpochMilli(Math.min(nowMillis, usesClock ? stamped.stampMillis() : stamped.earliestMillis()));
+    }
+
+    /** Returns the time to compare the retention of a version with. It excludes the gaps since the version was written. */
+    Instant lockTime(ObjectRow version) {
+        return timeGaps().discount(Instant.ofEpochMilli(version.getModifiedMillis()), earliestNow());
+    }
+
+    boolean recordsTimeGaps() {
+        byte[] row = batch.get(Family.META, Keys.CLUSTER);
+        return row != null
+                && EntryBatch.parse(Family.META, row, ClusterValue.parser()).getFeatureLevel()
+                        >= TimeGaps.FEATURE_LEVEL;
+    }
+
+    TimeGaps timeGaps() {
+        if (gaps == null) {
+            gaps = MetaRows.timeGaps(batch);
+        }
+        return gaps;
+    }
+
+    void setTimeGaps(TimeGaps changed) {
+        if (!changed.equals(timeGaps())) {
+            TimeGapsRow.Builder row = TimeGapsRow.newBuilder();
+            changed.gaps()
+                    .forEach(gap -> row.addGapsBuilder()
+                            .setFromMillis(gap.fromMillis())
+                            .setToMillis(gap.toMillis())
+                            .setVersion(gap.version()));
+            batch.put(Family.META, Keys.TIME_GAPS, row.build());
+            gaps = changed;
+        }
     }
 
     /** Sets the log time for the remaining commands of this entry and as the starting point for the next entry. */
     void resetTime(long millis) {
-        time = new LogTime(millis, time.earliestMillis(), time.disputed());
+        nowMillis = millis;
     }
 
     void startCommand(int indexInEntry) {

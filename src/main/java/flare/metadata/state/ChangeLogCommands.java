@@ -164,8 +164,9 @@ final class ChangeLogCommands {
         while (log.getFirst() < end) {
             // A row that is missing because of damage must not block trimming.
             ChangeRow change = rows.change(log, log.getFirst()).orElse(ChangeRow.getDefaultInstance());
+            Instant changed = Instant.ofEpochMilli(change.getTimeMillis());
             boolean needed = log.getFirst() >= before.lowestCursor()
-                    || before.retains(Instant.ofEpochMilli(change.getTimeMillis()), now);
+                    || before.retains(changed, entry.timeGaps().discount(changed, now));
             if (needed && log.getBytes() <= trim.maxBytes()) {
                 break;
             }

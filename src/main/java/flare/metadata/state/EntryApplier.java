@@ -83,6 +83,7 @@ final class EntryApplier {
     List<Outcome> apply(List<Envelope> commands) {
         List<Outcome> outcomes = new ArrayList<>(commands.size());
         entry.reserveVersions(commands.size());
+        time.followClocks();
         for (int index = 0; index < commands.size(); index++) {
             entry.startCommand(index);
             outcomes.add(applyOnce(commands.get(index)));

@@ -65,7 +65,7 @@ final class ImportedWrites implements ReplicaRules {
     public ObjectInfo amend(BucketRow.Builder bucket, ObjectRow row, ObjectInfo stored, Command.AmendReplica amend) {
         requireSameImport(amend.key(), row, amend.replica());
         VersionLock old = stored.extras().lock();
-        VersionLock lock = old.strengthenedBy(amend.replica().lock(), entry.earliestNow());
+        VersionLock lock = old.strengthenedBy(amend.replica().lock(), entry.lockTime(row));
         ObjectInfo info =
                 stored.withExtras(stored.extras().withTags(amend.tags()).withLock(lock));
         info = versions.tracker().stamp(bucket, info, VersionTracker.Amended.TAGS);

@@ -239,9 +239,19 @@ final class LifecycleCommands {
         byte[] index = Keys.recheck(
                 bucket, recheck.millis(), recheck.version(), recheck.key().bytes());
         byte[] requestedAt = batch.get(Family.AGE, index);
-        if (requestedAt != null && ByteBuffer.wrap(requestedAt).getLong() == recheck.requestedAt()) {
+        if (requestedAt != null
+                && ByteBuffer.wrap(requestedAt).getLong() == recheck.requestedAt()
+                && !isDelayed(bucket, recheck)) {
             batch.delete(Family.AGE, index);
         }
+    }
+
+    /** Returns true if the recheck is for the end of a retention that gaps in the log time have postponed. */
+    private boolean isDelayed(BucketId bucket, Command.Recheck recheck) {
+        ObjectRow row = entry.timeGaps().gaps().isEmpty()
+                ? null
+                : objects.rows().byNumber(bucket, recheck.key(), recheck.version());
+        return row != null && entry.lockTime(row).toEpochMilli() < recheck.millis();
     }
 
     private LifecycleRow row(BucketId bucket) {

@@ -17,8 +17,9 @@ import flare.model.ObjectKey;
 import flare.model.VersionId;
 import flare.model.VersionLock;
 import flare.model.VersionLock.Retention;
+import java.time.Instant;
 import java.util.Optional;
-import java.util.function.UnaryOperator;
+import java.util.function.BiFunction;
 
 /**
  * Applies commands that enable object lock and change the lock of a version. {@link VersionCommands} enforces the locks
@@ -53,9 +54,9 @@ final class LockCommands {
 
     ObjectInfo setRetention(Command.SetRetention set) {
         set.retention().ifPresent(this::requireFuture);
-        return change(set.bucket(), set.key(), set.version(), Amended.RETENTION, old -> {
+        return change(set.bucket(), set.key(), set.version(), Amended.RETENTION, (old, now) -> {
             ApplyContext.require(
-                    old.allowsRetentionChange(set.retention(), entry.earliestNow(), set.bypass()),
+                    old.allowsRetentionChange(set.retention(), now, set.bypass()),
                     Fault.ACCESS_DENIED,
                     () -> "The retention period of " + set.key() + " lasts until "
                             + old.retention().orElseThrow().until() + " and cannot be shortened or removed"
@@ -71,7 +72,8 @@ final class LockCommands {
     }
 
     ObjectInfo setLegalHold(Command.SetLegalHold set) {
-        return change(set.bucket(), set.key(), set.version(), Amended.LEGAL_HOLD, old -> old.withLegalHold(set.on()));
+        return change(
+                set.bucket(), set.key(), set.version(), Amended.LEGAL_HOLD, (old, now) -> old.withLegalHold(set.on()));
     }
 
     private ObjectInfo change(
@@ -79,14 +81,14 @@ final class LockCommands {
             ObjectKey key,
             Optional<VersionId> version,
             Amended amended,
-            UnaryOperator<VersionLock> change) {
+            BiFunction<VersionLock, Instant, VersionLock> change) {
         BucketRow.Builder bucket = buckets.get(id);
         BucketCommands.requireLock(bucket);
         VersionRows rows = versions.rows();
         ObjectRow row = rows.readable(bucket, key, version);
         ObjectInfo old = ValueCodec.decode(key, row, rows.isLatest(id, key, row));
         ObjectInfo info =
-                old.withExtras(old.extras().withLock(change.apply(old.extras().lock())));
+                old.withExtras(old.extras().withLock(change.apply(old.extras().lock(), entry.lockTime(row))));
         info = versions.tracker().stamp(bucket, info, amended);
         versions.replace(bucket, key, ValueCodec.encode(info));
         return info;

@@ -85,7 +85,7 @@ final class ReplicatedWrites implements ReplicaRules {
         requirePlausible(amend.key(), amend.replica());
         requireSameTime(amend.key(), row, amend.replica());
         VersionTracker.track(entry.batch(), bucket);
-        ObjectInfo merged = ReplicaMerge.merge(stored, amend.replica(), amend.tags(), entry.earliestNow());
+        ObjectInfo merged = ReplicaMerge.merge(stored, amend.replica(), amend.tags(), entry.lockTime(row));
         if (!merged.equals(stored)) {
             // Only the cluster that wrote the version forwards the change, whose tags can match another rule.
             if (!stored.isReplicated()) {

@@ -14,6 +14,8 @@ import flare.model.Fault;
 import flare.model.ObjectKey;
 import flare.model.VersionId;
 import flare.model.VersionLock;
+import flare.model.text.Durations;
+import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -243,7 +245,8 @@ final class VersionCommands {
 
     /** Returns true if a legal hold or retention protects the version. {@code bypass} ignores governance retention. */
     boolean isLocked(ObjectRow row, boolean bypass) {
-        return ValueCodec.decode(row.getExtras()).lock().preventsDeletion(entry.earliestNow(), bypass);
+        VersionLock lock = ValueCodec.decode(row.getExtras()).lock();
+        return !lock.isNone() && lock.preventsDeletion(entry.lockTime(row), bypass);
     }
 
     /** Replaces the row of an existing version, for example to change its tags or lock. */
@@ -264,10 +267,12 @@ final class VersionCommands {
         }
     }
 
-    private static String lockedMessage(ObjectKey key, ObjectRow row, VersionLock lock) {
+    private String lockedMessage(ObjectKey key, ObjectRow row, VersionLock lock) {
+        Duration gaps = Duration.between(entry.lockTime(row), entry.earliestNow());
+        String delay = gaps.isZero() ? "" : ", plus " + Durations.format(gaps) + " of downtime or clock jumps";
         return "Version " + ValueCodec.id(row) + " of " + key + " is protected by Object Lock"
                 + lock.retention()
-                        .map(retention -> " until " + retention.until() + " (" + retention.mode() + ")")
+                        .map(retention -> " until " + retention.until() + " (" + retention.mode() + ")" + delay)
                         .orElse("")
                 + (lock.hasLegalHold() ? " and has a legal hold" : "");
     }

@@ -1,5 +1,6 @@
 package flare.model.lifecycle;
 
+import flare.model.TimeGaps;
 import java.time.Duration;
 import java.time.Instant;
 
@@ -7,8 +8,10 @@ import java.time.Instant;
  * Day arithmetic for lifecycle rules, which take effect at midnight UTC.
  *
  * @param length the length of a day; only tests use less than 24 hours
+ * @param gaps the time that does not count
+ * @param rulesVersion the number of the command that set the rules
  */
-public record LifecycleDays(Duration length) {
+public record LifecycleDays(Duration length, TimeGaps gaps, long rulesVersion) {
 
     public static final LifecycleDays REAL = new LifecycleDays(Duration.ofDays(1));
 
@@ -17,6 +20,19 @@ public record LifecycleDays(Duration length) {
             throw new IllegalArgumentException(
                     "A lifecycle day must be at least 1 ms, but is " + length.toNanos() + " ns");
         }
+    }
+
+    public LifecycleDays(Duration length) {
+        this(length, TimeGaps.NONE, 0);
+    }
+
+    public LifecycleDays excluding(TimeGaps gaps, long rulesVersion) {
+        return new LifecycleDays(length, gaps, rulesVersion);
+    }
+
+    /** Returns the log time at which a rule's date is reached. Only the gaps since the rules were set postpone it. */
+    public Instant reached(Instant date) {
+        return gaps.since(rulesVersion).end(Instant.EPOCH, Duration.ofMillis(date.toEpochMilli()));
     }
 
     /** Returns the latest midnight at or before {@code now}. */
@@ -29,7 +45,7 @@ public record LifecycleDays(Duration length) {
      * following midnight.
      */
     public Instant after(Instant from, int days) {
-        return Instant.ofEpochMilli(midnight(from).toEpochMilli() + Math.multiplyExact(days + 1L, length.toMillis()));
+        return midnight(gaps.end(from, period(days))).plusMillis(length.toMillis());
     }
 
     /**
@@ -37,6 +53,10 @@ public record LifecycleDays(Duration length) {
      * written before the cutoff. This is the inverse of {@link #after}.
      */
     public Instant dueBefore(Instant midnight, int days) {
-        return Instant.ofEpochMilli(midnight.toEpochMilli() - Math.multiplyExact((long) days, length.toMillis()));
+        return gaps.start(midnight, period(days));
+    }
+
+    private Duration period(int days) {
+        return Duration.ofMillis(Math.multiplyExact((long) days, length.toMillis()));
     }
 }

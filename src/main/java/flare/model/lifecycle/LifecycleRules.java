@@ -78,7 +78,7 @@ public record LifecycleRules(List<LifecycleRule> rules, String minimumSize) {
     private static Optional<Instant> at(Expiration expiration, Instant written, LifecycleDays days) {
         if (expiration.date().isPresent()) {
             Instant next = days.after(written, 0);
-            Instant date = expiration.date().get();
+            Instant date = days.reached(expiration.date().get());
             return Optional.of(date.isAfter(next) ? date : next);
         }
         return expiration.days().map(number -> days.after(written, number));

@@ -50,7 +50,7 @@ public final class LifecycleWindows {
         if (expiration.date().isEmpty()) {
             return of(expiration.days().orElse(0), handled, midnight, days);
         }
-        Instant date = expiration.date().get();
+        Instant date = days.reached(expiration.date().get());
         if (date.isAfter(midnight)) {
             return new Window(0, 0);
         }

@@ -58,6 +58,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Applies lifecycle rules over many days, using a manual clock. */
 @Tag("slow")
@@ -497,6 +499,86 @@ class LifecycleWorkerTest {
             assertThat(uploads()).isEmpty();
             assertThat(versions()).isEmpty();
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void oldAndNewObjectsExpireOnRunningTimeAfterAJump(boolean isCorrected) throws Exception {
+        metadata.finishUpgrade();
+        rules(expire(Filter.prefix(""), 10));
+        put(ObjectKey.of("old"));
+        pass(4);
+
+        metadata.jump(Duration.ofDays(365));
+        pass(0);
+        metadata.jump(Duration.ofDays(isCorrected ? -365 : 0));
+        put(ObjectKey.of("new"));
+
+        pass(6);
+        assertThat(versions()).hasSize(2);
+        pass(1);
+        assertThat(versions()).map(version -> version.key().text()).containsExactly("new");
+        pass(3);
+        assertThat(versions()).hasSize(1);
+        pass(1);
+        assertThat(versions()).isEmpty();
+    }
+
+    @Test
+    void anObjectThatASlowClockDatedTooEarlyGetsItsFullPeriod() throws Exception {
+        metadata.finishUpgrade();
+        rules(expire(Filter.prefix(""), 10));
+        metadata.jump(Duration.ofDays(-3650));
+        put(KEY);
+
+        metadata.jump(Duration.ofDays(3650 + 30));
+
+        pass(10);
+        assertThat(versions()).hasSize(1);
+        pass(1);
+        assertThat(versions()).isEmpty();
+    }
+
+    @Test
+    void aJumpPostponesTheDateOfARuleUntilTheRuleIsSetAgain() throws Exception {
+        metadata.finishUpgrade();
+        Instant date = LifecycleDays.REAL.after(metadata.now, 100);
+        LifecycleRule rule = rule(
+                Filter.prefix(""),
+                Optional.of(new Expiration(Optional.empty(), Optional.of(date), false)),
+                Optional.empty(),
+                Optional.empty());
+        rules(rule);
+        metadata.jump(Duration.ofDays(365));
+        put(KEY);
+        pass(2);
+        assertThat(versions()).hasSize(1);
+
+        rules(rule);
+        pass(0);
+        assertThat(versions()).isEmpty();
+    }
+
+    @Test
+    void aVersionExpiresAfterALockThatAJumpHasPostponed() throws Exception {
+        metadata.finishUpgrade();
+        bucket = metadata.execute(new Command.CreateBucket(new BucketName("locked"), "", Map.of(), true));
+        rules(noncurrent(1, null));
+        Retention retention = new Retention(Mode.COMPLIANCE, metadata.now.plus(Duration.ofDays(10)));
+        VersionId locked = put(
+                        KEY, ObjectExtras.NONE.withLock(new VersionLock(Optional.of(retention), Optional.empty())))
+                .versionId();
+        put(KEY);
+
+        metadata.jump(Duration.ofDays(365));
+
+        assertThatThrownBy(() -> metadata.execute(
+                        new Command.SetRetention(bucket, KEY, Optional.of(locked), Optional.empty(), false)))
+                .hasMessageContaining("cannot be shortened");
+        pass(9);
+        assertThat(versions()).hasSize(2);
+        pass(2);
+        assertThat(versions()).hasSize(1);
     }
 
     @Test

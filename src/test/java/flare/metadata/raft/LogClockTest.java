@@ -29,6 +29,31 @@ class LogClockTest {
         own.move(Duration.ofMillis(millis));
     }
 
+    private static LogTime certain(long millis) {
+        return new LogTime(millis, Long.MAX_VALUE, false, 1, 0);
+    }
+
+    @Test
+    void witnessesOnlyTheRunningTimeSinceItsOwnLastEntry() {
+        assertThat(clock.now(List.of(1L), NOW - DAY).witnessedMillis()).isOne();
+        pass(7_000);
+        own.move(Duration.ofDays(9));
+        assertThat(clock.now(List.of(1L), NOW).witnessedMillis()).isEqualTo(7_000);
+        pass(DAY);
+        assertThat(clock.now(List.of(1L), NOW + 5).witnessedMillis()).isOne();
+    }
+
+    @Test
+    void reportsHowMuchTooEarlyATimestampMayBe() {
+        List<Long> members = List.of(1L, 2L, 3L);
+        assertThat(clock.now(members, NOW - 20_000).latestMillis()).isEqualTo(NOW);
+        clock.observe(2, NOW + DAY);
+        assertThat(clock.now(members, LOG).latestMillis()).isEqualTo(NOW + DAY);
+        clock.observe(2, NOW - 5_000);
+        clock.observe(3, NOW - 5_000);
+        assertThat(clock.now(members, NOW - 20_000).latestMillis()).isEqualTo(NOW);
+    }
+
     @Test
     void waitsALimitedTimeForOtherClocksOnlyAfterAnOutage() {
         List<Long> members = List.of(1L, 2L, 3L);
@@ -57,7 +82,7 @@ class LogClockTest {
         assertThat(EntryCodec.decode(ByteBuffer.wrap(entry)).time().disputed()).isTrue();
 
         clock.observe(3, NOW);
-        assertThat(clock.now(members, NOW - 9 * DAY)).isEqualTo(LogTime.of(NOW));
+        assertThat(clock.now(members, NOW - 9 * DAY)).isEqualTo(certain(NOW));
     }
 
     @Test
@@ -84,7 +109,7 @@ class LogClockTest {
 
     @Test
     void aSoleVoterDoesNotExpireLocksAfterAClockJump() {
-        assertThat(clock.now(List.of(1L), LOG)).isEqualTo(LogTime.of(NOW));
+        assertThat(clock.now(List.of(1L), LOG)).isEqualTo(certain(NOW));
         own.move(Duration.ofDays(3650));
         long later = NOW + Duration.ofDays(3650).toMillis();
         LogTime jumped = clock.now(List.of(1L), LOG);
@@ -93,7 +118,7 @@ class LogClockTest {
         // After the clock is corrected, log time stays ahead, and locks still follow the clock.
         own.set(SetClock.START);
         pass(5_000);
-        assertThat(clock.now(List.of(1L), later)).isEqualTo(new LogTime(NOW + 5_000, NOW + 5_000));
+        assertThat(clock.now(List.of(1L), later)).isEqualTo(new LogTime(NOW + 5_000, NOW + 5_000, false, 5_000, 0));
     }
 
     @Test
@@ -116,7 +141,7 @@ class LogClockTest {
         clock.observe(2, NOW);
         clock.observe(3, NOW);
         own.move(Duration.ofDays(3650));
-        assertThat(clock.now(List.of(1L, 2L, 3L), LOG)).isEqualTo(LogTime.of(NOW));
+        assertThat(clock.now(List.of(1L, 2L, 3L), LOG)).isEqualTo(certain(NOW));
     }
 
     @Test

@@ -11,6 +11,7 @@ import flare.model.ChunkId;
 import flare.model.NodeId;
 import flare.model.ObjectPart;
 import flare.model.PartInfo;
+import flare.model.TimeGaps;
 import flare.model.layout.ChunkRecord;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -51,6 +52,9 @@ final class ModelQueries {
             return Optional.ofNullable(state.cluster.state);
         } else if (query instanceof Query.GetTime) {
             return state.entry.now();
+        } else if (query instanceof Query.GetTimeGaps) {
+            // The model's entries report no running time.
+            return TimeGaps.NONE;
         } else if (query instanceof Query.ListNodes) {
             return nodes();
         } else if (query instanceof Query.ListSessions) {

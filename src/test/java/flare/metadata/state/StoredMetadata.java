@@ -72,6 +72,13 @@ public final class StoredMetadata implements Metadata, AutoCloseable {
                 entry -> entry.batch().delete(Family.CHANGE, ChangeRows.changeKey(bucket.value(), sequence)));
     }
 
+    /** Moves the clock, and applies an entry whose leader has seen no time pass. */
+    public void jump(Duration distance) throws IOException {
+        now = now.plus(distance);
+        state.apply(
+                new Position(TERM, ++index), new LogTime(now.toEpochMilli(), Long.MAX_VALUE, false, 1, 0), List.of());
+    }
+
     /** Applies a command, and throws if it is rejected. */
     @SuppressWarnings("unchecked") // The command determines the result type.
     public <R> R execute(Command<R> command) {
