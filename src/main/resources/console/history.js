@@ -29,14 +29,14 @@ import { admin } from './api.js';
  * @property {boolean} incomplete true if the group may continue on the next page
  */
 
-/** @typedef {Record<'recovered' | 'reverted' | 'deleted' | 'kept' | 'skipped' | 'rejected' | 'unencrypted' | 'bytes', number>} Totals */
+/** @typedef {Record<'recovered' | 'reverted' | 'deleted' | 'kept' | 'skipped' | 'rejected' | 'unencrypted' | 'restricted' | 'bytes', number>} Totals */
 
 /**
  * @typedef {object} Preview
  * @property {Point} point
  * @property {boolean} recreatesBucket
  * @property {Totals} totals
- * @property {{ key: string, action: 'recover' | 'revert' | 'delete' | 'keep', size: number }[]} keys
+ * @property {{ key: string, action: 'recover' | 'revert' | 'delete' | 'keep' | 'reject', size: number }[]} keys
  * @property {string[]} warnings
  */
 

@@ -1,5 +1,6 @@
 package flare.admin;
 
+import flare.admin.history.RestoreAdministration;
 import flare.admin.identity.IdentityAdministration;
 import flare.admin.replication.ReplicationAdministration;
 import flare.model.FlareException;
@@ -19,7 +20,8 @@ public record ApiProcess(
         Declarations declarations,
         UserImports userImports,
         KeyAdministration keys,
-        Supplier<ReplicationAdministration> replication) {
+        Supplier<ReplicationAdministration> replication,
+        RestoreAdministration restores) {
 
     public RaftAdministration raft() {
         return new RaftAdministration(reader.metadata());

@@ -2,9 +2,11 @@ package flare.metadata;
 
 import flare.model.BucketId;
 import flare.model.BucketName;
+import flare.model.history.EncryptionRules;
 import flare.model.history.KeySelection;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -32,8 +34,12 @@ public sealed interface HistoryCommand<R> extends Command.History<R> {
     record TrimHistory(BucketId bucket, Instant now, int limit) implements HistoryCommand<Long> {}
 
     /** Starts to return the selected keys of an existing bucket to their state at the point. */
-    record StartRestore(BucketId bucket, long point, KeySelection keys, boolean deleteNewer)
-            implements HistoryCommand<Long> {}
+    record StartRestore(BucketId bucket, long point, KeySelection keys, boolean deleteNewer, EncryptionRules rules)
+            implements HistoryCommand<Long> {
+        public StartRestore(BucketId bucket, long point, KeySelection keys, boolean deleteNewer) {
+            this(bucket, point, keys, deleteNewer, EncryptionRules.BUCKET);
+        }
+    }
 
     /**
      * Creates a bucket, and starts to fill it with the selected objects. Until the job is done, requests for the new bucket
@@ -41,8 +47,13 @@ public sealed interface HistoryCommand<R> extends Command.History<R> {
      *
      * @param point empty for the current state, which needs no history
      */
-    record StartFork(BucketId bucket, Optional<Long> point, KeySelection keys, BucketName destination)
-            implements HistoryCommand<Long> {}
+    record StartFork(
+            BucketId bucket, Optional<Long> point, KeySelection keys, BucketName destination, EncryptionRules rules)
+            implements HistoryCommand<Long> {
+        public StartFork(BucketId bucket, Optional<Long> point, KeySelection keys, BucketName destination) {
+            this(bucket, point, keys, destination, EncryptionRules.BUCKET);
+        }
+    }
 
     /** Starts to erase the records of the selected keys. All earlier points then show those keys as they are now. */
     record PurgeKeys(BucketId bucket, KeySelection keys) implements HistoryCommand<Long> {}
@@ -53,8 +64,18 @@ public sealed interface HistoryCommand<R> extends Command.History<R> {
     /** Stops a job. Restored keys remain, and an incomplete fork is removed. Fails with CONFLICT if the job has ended. */
     record CancelJob(BucketId bucket, long job) implements HistoryCommand<Command.Done> {}
 
-    /** Processes up to {@code limit} keys of a restore or fork. Returns true if the command should be repeated. */
-    record ContinueCopy(BucketId bucket, long job, int limit) implements HistoryCommand<Boolean> {}
+    /**
+     * Processes up to {@code limit} keys of a restore or fork. Returns true if the command should be repeated.
+     *
+     * @param checkedThrough the position up to which the sender has checked the data of the earlier objects, or empty for all
+     * @param unreadableVersions the earlier objects that failed this check, and are therefore rejected
+     */
+    record ContinueCopy(BucketId bucket, long job, int limit, byte[] checkedThrough, List<Long> unreadableVersions)
+            implements HistoryCommand<Boolean> {
+        public ContinueCopy(BucketId bucket, long job, int limit) {
+            this(bucket, job, limit, new byte[0], List.of());
+        }
+    }
 
     /** Works like {@link ContinueCopy} for a purge or a canceled fork. It is accepted even if the disk is nearly full. */
     record ContinueRemoval(BucketId bucket, long job, int limit) implements HistoryCommand<Boolean> {}

@@ -1,7 +1,9 @@
 package flare.metadata;
 
+import flare.model.BlobId;
 import flare.model.BucketId;
 import flare.model.history.BucketHistory;
+import flare.model.history.EncryptionRules;
 import flare.model.history.HistoryChange;
 import flare.model.history.HistoryJob;
 import flare.model.history.KeySelection;
@@ -37,14 +39,28 @@ public sealed interface HistoryQuery<R> extends Query.History<R> {
             implements HistoryQuery<RecordPage> {}
 
     /** Lists the keys that differ from their state at the point. {@code after} is empty for the first page. */
-    record PreviewRestore(BucketId bucket, long point, KeySelection keys, boolean deleteNewer, byte[] after)
-            implements HistoryQuery<PreviewPage> {}
+    record PreviewRestore(
+            BucketId bucket, long point, KeySelection keys, boolean deleteNewer, byte[] after, EncryptionRules rules)
+            implements HistoryQuery<PreviewPage> {
+        public PreviewRestore(BucketId bucket, long point, KeySelection keys, boolean deleteNewer, byte[] after) {
+            this(bucket, point, keys, deleteNewer, after, EncryptionRules.BUCKET);
+        }
+    }
+
+    /** Previews the next step of the running restore or fork. The page is empty if no job is running. */
+    record PreviewStep(BucketId bucket, int limit) implements HistoryQuery<PreviewPage> {}
 
     record HistoryPage(List<BucketHistory> histories, Optional<BucketId> next) {}
 
     record RecordPage(List<HistoryChange> changes, Optional<Long> next) {}
 
-    record PreviewPage(List<RestoredKey> keys, Optional<byte[]> next) {}
+    /** @param data the keys that would be written with data from the history that is stored on data nodes */
+    record PreviewPage(List<RestoredKey> keys, List<EarlierData> data, Optional<byte[]> next) {}
+
+    record EarlierData(String key, long version, List<BlobRange> ranges) {}
+
+    /** A range of the stored bytes of a blob. {@code end} is exclusive. */
+    record BlobRange(BlobId blob, long offset, long end) {}
 
     /** Reads all pages of {@link ListHistories}. */
     static Stream<BucketHistory> streamAll(Function<ListHistories, HistoryPage> read) {

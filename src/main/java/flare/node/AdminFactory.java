@@ -10,6 +10,7 @@ import flare.admin.Locations;
 import flare.admin.MetadataReader;
 import flare.admin.ServingCheck;
 import flare.admin.SettingsAdministration;
+import flare.admin.history.RestoreAdministration;
 import flare.admin.identity.IdentityAdministration;
 import flare.admin.json.NodeHealth;
 import flare.admin.replication.ReplicationAdministration;
@@ -103,7 +104,12 @@ final class AdminFactory {
                         settings.s3().rootAccessKey(),
                         system.dispatchers().lookup(DispatcherSelector.blocking())),
                 parts.keys(),
-                parts.replication());
+                parts.replication(),
+                new RestoreAdministration(
+                        reader,
+                        InstantSource.system(),
+                        RepairFactory.readability(system, settings, opened, parts.nodes()),
+                        settings.encryption().automatic()));
     }
 
     private ServingCheck servingCheck(Metadata metadata, Supplier<List<String>> localReasons, LocalDisks disks) {

@@ -2,13 +2,16 @@ package flare.node;
 
 import flare.background.history.HistoryJobWorker;
 import flare.background.history.HistoryTrimWorker;
+import flare.background.history.ReadabilityCheck;
 import flare.background.housekeeping.ChangeLogMetrics;
 import flare.background.housekeeping.TrimWorker;
 import flare.background.repair.Repair;
+import flare.background.repair.copies.CopyVerifier;
 import flare.background.worker.BlockingMetadata;
 import flare.background.worker.Worker;
 import flare.config.Settings;
 import flare.data.DataNode;
+import flare.data.health.NodeView;
 import flare.data.wire.DataNodeClients;
 import flare.node.process.Await;
 import flare.node.process.Hosts;
@@ -33,11 +36,13 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Props;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.pattern.Patterns;
+import org.apache.pekko.stream.Materializer;
 
 /** Wires the repair workers of an API node, and starts their coordinator. */
 final class RepairFactory {
 
     private static final Duration STOP_LIMIT = Duration.ofSeconds(5);
+    private static final int PROBES_PER_NODE = 8;
 
     private final ActorSystem<?> system;
     private final Settings settings;
@@ -85,7 +90,7 @@ final class RepairFactory {
                 new Repair.WorkerSettings(
                         settings.repair(), settings.session(), settings.scrub(), settings.lifecycle()),
                 metrics.registry());
-        addHousekeepingWorkers();
+        addHousekeepingWorkers(nodes);
         otherWorkers.add(createDeliveryWorkers());
         shutdown.add("recoding", rewriter::stop);
         var coordinator = Adapter.toClassic(
@@ -117,12 +122,29 @@ final class RepairFactory {
         return term -> new DeliveryWorker(dependencies, term);
     }
 
-    private void addHousekeepingWorkers() {
+    private void addHousekeepingWorkers(KnownNodes nodes) {
         BlockingMetadata metadata =
                 new BlockingMetadata(opened.metadata(), settings.repair().callTimeout());
         ChangeLogMetrics logMetrics = new ChangeLogMetrics(metrics.registry(), settings.changes());
         otherWorkers.add(term -> new TrimWorker(metadata, settings.changes(), logMetrics, Instant::now, term));
         otherWorkers.add(term -> new HistoryTrimWorker(metadata, System::nanoTime, term));
-        otherWorkers.add(term -> new HistoryJobWorker(metadata, System::nanoTime));
+        ReadabilityCheck readability = readability(system, settings, opened, nodes);
+        otherWorkers.add(term -> new HistoryJobWorker(metadata, readability, System::nanoTime));
+    }
+
+    static ReadabilityCheck readability(
+            ActorSystem<?> system, Settings settings, OpenedMetadata opened, KnownNodes nodes) {
+        Duration timeout = settings.repair().callTimeout();
+        CopyVerifier verifier = new CopyVerifier(
+                nodes.connected(),
+                node -> nodes.map()
+                        .find(node)
+                        .filter(view -> view.health() == NodeView.Health.UNHEALTHY)
+                        .isEmpty(),
+                PROBES_PER_NODE,
+                timeout);
+        return new ReadabilityCheck(
+                new BlockingMetadata(opened.metadata(), timeout),
+                chunks -> verifier.probe(chunks, Materializer.matFromSystem(system)));
     }
 }

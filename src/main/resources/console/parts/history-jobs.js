@@ -45,6 +45,7 @@ function jobEntry(screen, job) {
     </div>
     ${isActive(job) && job.expected > 0 ? bar(job.examined, job.expected, 'Progress') : nothing}
     ${totals.unencrypted > 0 ? note(`${count(totals.unencrypted, 'object')} came back unencrypted, although the bucket encrypts new objects.`, 'warn') : nothing}
+    ${totals.restricted > 0 ? note(`${count(totals.restricted, 'object')} came back without the grants that the bucket no longer allows.`, 'warn') : nothing}
     ${keyProblems(job.problems, totals.skipped + totals.rejected)}
   </div>`;
 }

@@ -10,6 +10,7 @@ const ACTIONS = {
   revert: badge('Revert', 'warn'),
   delete: badge('Delete', 'bad'),
   keep: badge('Keep'),
+  reject: badge('Reject', 'bad'),
 };
 
 /** Previews a restore. Resolves with true after starting the restore or a fork. @extends {Dialog<boolean>} */
@@ -86,7 +87,7 @@ export class RestoreDialog extends Dialog {
 
   /** @param {import('../history.js').Preview} preview */
   effects({ totals, keys, warnings }) {
-    const all = this.changed + totals.kept;
+    const all = this.changed + totals.kept + totals.rejected;
     const summary = [
       this.changed === 0 && 'There is nothing to restore for this moment.',
       totals.recovered > 0 && `${count(totals.recovered, 'deleted object comes', 'deleted objects come')} back.`,

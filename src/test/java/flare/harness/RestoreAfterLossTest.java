@@ -88,6 +88,25 @@ class RestoreAfterLossTest {
     }
 
     @Test
+    void restoreSkipsAndNamesObjectsWhoseDataIsLost() throws IOException {
+        send("PUT", "lost/replaced", "uploaded again");
+        send("DELETE", "lost/deleted", "");
+        send("PUT", "lost/inline", "mistake");
+        JsonNode changes = json("history list lost --group none --json").get("changes");
+        String restore = "history restore lost --point "
+                + changes.get(2).get("pointBefore").asText();
+
+        assertThat(server.command((restore + " --dry-run").split(" ")).output())
+                .contains("1 object reverted, 2 objects rejected")
+                .containsPattern("reject .* replaced");
+        assertThat(run(1, restore)).contains("Not restored: replaced: ", "Not restored: deleted: ", "cannot be read");
+
+        assertThat(send("GET", "lost/replaced", "")).isEqualTo("uploaded again");
+        assertThat(send("GET", "lost/deleted", "")).contains("NoSuchKey");
+        assertThat(send("GET", "lost/inline", "")).isEqualTo("original");
+    }
+
+    @Test
     void fsckListsEveryDamagedObject() {
         for (int i = 0; i < FORKS; i++) {
             run(0, "bucket fork many many-" + i);

@@ -5,29 +5,32 @@ import flare.admin.json.history.JobList;
 import flare.admin.json.history.JobStatus;
 import flare.admin.json.history.Labels;
 import flare.admin.json.history.RestorePreview;
-import flare.auth.policy.BucketAccess;
+import flare.background.history.ReadabilityCheck;
+import flare.metadata.FeatureLevel;
 import flare.metadata.HistoryCommand;
 import flare.metadata.HistoryQuery;
 import flare.metadata.Query;
 import flare.model.BucketId;
 import flare.model.BucketInfo;
-import flare.model.BucketInfo.DocumentKind;
 import flare.model.BucketLock;
 import flare.model.BucketName;
 import flare.model.Fault;
 import flare.model.FlareException;
 import flare.model.history.BucketHistory;
+import flare.model.history.EncryptionRules;
 import flare.model.history.HistoryJob;
+import flare.model.history.RestoreAction;
 import flare.model.history.RestoreTotals;
 import flare.model.history.RestoredKey;
 import flare.model.text.Plurals;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -36,25 +39,38 @@ import org.slf4j.LoggerFactory;
 public final class RestoreAdministration {
     private static final Logger LOG = LoggerFactory.getLogger(RestoreAdministration.class);
 
-    /** A preview first lists the actions that change existing objects. */
-    private static final List<String> ACTION_ORDER = List.of("delete", "revert", "recover", "keep");
+    /** A preview first lists the rejected keys, and then the actions that change existing objects. */
+    private static final List<String> ACTION_ORDER = List.of("reject", "delete", "revert", "recover", "keep");
 
     private final Histories histories;
+    private final ReadabilityCheck readability;
+    private final boolean encryptsAll;
 
-    public RestoreAdministration(MetadataReader reader, InstantSource clock) {
+    /** @param deleteNewer true to delete the keys that were created after the moment. A fork ignores it. */
+    public record Options(boolean deleteNewer, boolean ignoreEncryptionRules) {}
+
+    /** @param encryptsAll true if the server encrypts new objects in every bucket */
+    public RestoreAdministration(
+            MetadataReader reader, InstantSource clock, ReadabilityCheck readability, boolean encryptsAll) {
+        this.readability = readability;
+        this.encryptsAll = encryptsAll;
         this.histories = new Histories(reader, clock);
     }
 
     /** Counts the changes that a restore would make now, and lists up to {@code limit} of the keys. */
-    public RestorePreview preview(HistoryRequest request, boolean deleteNewer, int limit) {
-        Histories.Located at = histories.locate(request);
+    public RestorePreview preview(HistoryRequest request, Options options, int limit) {
+        return preview(histories.locate(request), request, options, limit);
+    }
+
+    private RestorePreview preview(Histories.Located at, HistoryRequest request, Options options, int limit) {
         BucketHistory history = at.history();
         RestoreTotals totals = RestoreTotals.NONE;
         List<RestorePreview.Key> keys = new ArrayList<>();
-        for (var pages = previewPages(at, request, deleteNewer).iterator(); pages.hasNext(); ) {
-            for (RestoredKey key : pages.next().keys()) {
+        for (var pages = previewPages(at, request, options).iterator(); pages.hasNext(); ) {
+            for (RestoredKey key : rejectUnreadable(pages.next())) {
                 totals = totals.plus(key);
-                if (keys.size() < limit) {
+                // The rejected keys need attention, so they are listed even if the other keys fill the list.
+                if (keys.size() < limit || (key.action() == RestoreAction.REJECT && totals.rejected() <= limit)) {
                     keys.add(new RestorePreview.Key(key.key(), Labels.of(key.action()), key.size()));
                 }
             }
@@ -67,14 +83,25 @@ public final class RestoreAdministration {
                 at.point(),
                 history.deleted().isPresent(),
                 totals,
-                keys,
+                keys.subList(0, Math.min(limit, keys.size())),
                 warnings(history, totals));
     }
 
+    private List<RestoredKey> rejectUnreadable(HistoryQuery.PreviewPage page) {
+        Set<Long> versions = readability.check(page.data()).unreadableVersions();
+        Set<String> unreadable = page.data().stream()
+                .filter(data -> versions.contains(data.version()))
+                .map(HistoryQuery.EarlierData::key)
+                .collect(Collectors.toSet());
+        return page.keys().stream()
+                .map(key -> unreadable.contains(key.key()) ? key.rejected() : key)
+                .toList();
+    }
+
     private Stream<HistoryQuery.PreviewPage> previewPages(
-            Histories.Located at, HistoryRequest request, boolean deleteNewer) {
-        Function<byte[], HistoryQuery.PreviewPage> read = after -> histories.read(
-                new HistoryQuery.PreviewRestore(at.history().id(), at.point(), request.keys(), deleteNewer, after));
+            Histories.Located at, HistoryRequest request, Options options) {
+        Function<byte[], HistoryQuery.PreviewPage> read = after -> histories.read(new HistoryQuery.PreviewRestore(
+                at.history().id(), at.point(), request.keys(), options.deleteNewer(), after, rules(options)));
         return Stream.iterate(
                         Optional.of(read.apply(new byte[0])),
                         Optional::isPresent,
@@ -83,27 +110,63 @@ public final class RestoreAdministration {
     }
 
     /** Restores the keys in place, or recreates the bucket if it was deleted. */
-    public JobStatus restore(HistoryRequest request, boolean deleteNewer) {
+    public JobStatus restore(HistoryRequest request, Options options) {
         Histories.Located at = histories.locate(request);
         BucketId id = at.history().id();
         if (at.history().deleted().isEmpty()) {
-            return start(id, new HistoryCommand.StartRestore(id, at.point(), request.keys(), deleteNewer));
+            requireLevelForRules(at, request, options);
+            return start(
+                    id,
+                    new HistoryCommand.StartRestore(
+                            id, at.point(), request.keys(), options.deleteNewer(), rules(options)));
         }
         if (histories.read(new Query.FindBucket(request.bucket())).isPresent()) {
             throw new FlareException(Fault.CONFLICT, nameTaken(request.bucket()));
         }
-        // An empty bucket would take the name, and block a second attempt.
-        if (previewPages(at, request, false).allMatch(page -> page.keys().isEmpty())) {
+        // An empty or incomplete bucket would take the name, and block a second attempt.
+        if (previewPages(at, request, options)
+                .anyMatch(page -> page.keys().stream().anyMatch(key -> key.action() == RestoreAction.REJECT))) {
+            throw new FlareException(
+                    Fault.CONFLICT,
+                    "The deleted bucket " + request.bucket()
+                            + " had objects that its encryption rules do not allow. A dry run"
+                            + " lists them. To bring them back as they were, add --ignore-encryption-rules");
+        }
+        if (previewPages(at, request, options).allMatch(page -> page.keys().isEmpty())) {
             throw new FlareException(
                     Fault.CONFLICT,
                     "The deleted bucket " + request.bucket()
                             + " had no matching objects at that moment. 'flare history list " + request.bucket()
                             + "' shows when its objects were deleted");
         }
-        return start(id, new HistoryCommand.StartFork(id, Optional.of(at.point()), request.keys(), request.bucket()));
+        return start(
+                id,
+                new HistoryCommand.StartFork(
+                        id, Optional.of(at.point()), request.keys(), request.bucket(), rules(options)));
     }
 
-    public JobStatus fork(HistoryRequest request, BucketName destination) {
+    /** Refuses a restore that the state machine would run without the bucket's rules, if they matter for any key. */
+    private void requireLevelForRules(Histories.Located at, HistoryRequest request, Options options) {
+        if (histories.read(new Query.GetCluster()).orElseThrow().featureLevel() >= FeatureLevel.DESTINATION_RULES) {
+            return;
+        }
+        RestoreTotals totals = preview(at, request, options, 0).totals();
+        if (totals.rejected() + totals.restricted() > 0) {
+            throw new FlareException(
+                    Fault.CONFLICT,
+                    "This restore must reject objects or remove grants, as a dry run shows, which needs feature level "
+                            + FeatureLevel.DESTINATION_RULES + ". " + FeatureLevel.HOW_TO_RAISE);
+        }
+    }
+
+    private EncryptionRules rules(Options options) {
+        if (options.ignoreEncryptionRules()) {
+            return EncryptionRules.IGNORED;
+        }
+        return encryptsAll ? EncryptionRules.BUCKET_AND_SERVER : EncryptionRules.BUCKET;
+    }
+
+    public JobStatus fork(HistoryRequest request, BucketName destination, Options options) {
         Optional<Histories.Located> at =
                 request.hasMoment() ? Optional.of(histories.locate(request)) : Optional.empty();
         BucketId id = at.map(located -> located.history().id())
@@ -115,7 +178,9 @@ public final class RestoreAdministration {
                         "Bucket " + request.bucket() + " was deleted. Specify a time "
                                 + histories.enabled(request).get(0).describeRange()));
         return start(
-                id, new HistoryCommand.StartFork(id, at.map(Histories.Located::point), request.keys(), destination));
+                id,
+                new HistoryCommand.StartFork(
+                        id, at.map(Histories.Located::point), request.keys(), destination, rules(options)));
     }
 
     public JobList jobs(HistoryRequest request) {
@@ -165,17 +230,20 @@ public final class RestoreAdministration {
                     .isPresent()) {
                 warnings.add("The restored versions will be locked for the bucket's default retention period.");
             }
-            if (bucket.map(info -> BucketAccess.of(info, EnumSet.of(DocumentKind.PUBLIC_ACCESS_BLOCK))
-                            .blockOrNone())
-                    .filter(block -> block.blockPublicAcls() && !block.ignorePublicAcls())
-                    .isPresent()) {
-                warnings.add(
-                        "The objects get their earlier ACLs back, including public ones. To keep those from applying, turn on IgnorePublicAcls.");
-            }
             if (histories.read(new Query.GetLifecycle(history.id())).isPresent()) {
                 warnings.add(
                         "The bucket has lifecycle rules. If a rule has deleted these objects, correct it first, or it will delete them again.");
             }
+        }
+        if (totals.rejected() > 0) {
+            warnings.add(
+                    Plurals.count(totals.rejected(), "object")
+                            + " will be rejected, because the data cannot be read, the encryption key is disabled, or the bucket no"
+                            + " longer allows the encryption. In the last case, use 'flare history restore --ignore-encryption-rules'.");
+        }
+        if (totals.restricted() > 0) {
+            warnings.add(Plurals.count(totals.restricted(), "object")
+                    + " will come back without the grants that the bucket no longer allows.");
         }
         if (totals.unencrypted() > 0) {
             warnings.add(Plurals.count(totals.unencrypted(), "object")

@@ -18,7 +18,6 @@ import flare.admin.doctor.Doctor;
 import flare.admin.events.EventAdministration;
 import flare.admin.events.TargetAdministration;
 import flare.admin.history.HistoryAdministration;
-import flare.admin.history.RestoreAdministration;
 import flare.admin.http.AdminAccess.Verdict;
 import flare.admin.json.S3Address;
 import flare.http.AuditAttribute;
@@ -141,7 +140,7 @@ public final class AdminPort {
                 new BucketRoutes(api.buckets(), api.space()),
                 new HistoryRoutes(
                         new HistoryAdministration(api.reader(), Clock.systemUTC(), access::isUsable),
-                        new RestoreAdministration(api.reader(), Clock.systemUTC()),
+                        api.restores(),
                         slow,
                         blocking(system)),
                 new ObjectRoutes(api.locations(), api.uploads()),

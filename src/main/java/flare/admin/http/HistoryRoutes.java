@@ -32,6 +32,7 @@ import org.apache.pekko.http.javadsl.server.Route;
  */
 final class HistoryRoutes extends AdminRoutes {
     private static final String PATH = "/admin/history";
+    private static final String IGNORE_RULES = "ignore-encryption-rules";
     private static final long DEFAULT_GROUPS = 50;
     private static final long DEFAULT_KEYS = 100;
     private static final long MAX_LIMIT = 10_000;
@@ -117,18 +118,25 @@ final class HistoryRoutes extends AdminRoutes {
 
     private RestorePreview preview(QueryParameters query) {
         return restores.preview(
-                request(query, "at", "point", "key", "prefix", "delete-newer", "limit"),
-                query.getBoolean("delete-newer"),
+                request(query, "at", "point", "key", "prefix", "delete-newer", IGNORE_RULES, "limit"),
+                options(query),
                 limit(query, DEFAULT_KEYS));
     }
 
     private JobStatus restore(QueryParameters query) {
         return restores.restore(
-                request(query, "at", "point", "key", "prefix", "delete-newer"), query.getBoolean("delete-newer"));
+                request(query, "at", "point", "key", "prefix", "delete-newer", IGNORE_RULES), options(query));
     }
 
     private JobStatus fork(QueryParameters query) {
-        return restores.fork(request(query, "at", "point", "key", "prefix", "to"), new BucketName(query.require("to")));
+        return restores.fork(
+                request(query, "at", "point", "key", "prefix", "to", IGNORE_RULES),
+                new BucketName(query.require("to")),
+                options(query));
+    }
+
+    private static RestoreAdministration.Options options(QueryParameters query) {
+        return new RestoreAdministration.Options(query.getBoolean("delete-newer"), query.getBoolean(IGNORE_RULES));
     }
 
     private static TimelineReader.Grouping parseGrouping(String text) {

@@ -15,6 +15,7 @@ import flare.model.history.RestoreTotals;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
@@ -31,19 +32,27 @@ public final class HistoryJobWorker implements Worker {
     private static final int MAX_BATCH_SIZE = 512;
     private static final int MAX_CATCH_UP_KEYS = 4096;
 
+    /** The time for which a job waits for data nodes that do not respond, as after a restart. It then rejects their objects. */
+    private static final Duration NODE_TIMEOUT = Duration.ofMinutes(1);
+
     private final BlockingMetadata metadata;
+    private final ReadabilityCheck readability;
     private final LongSupplier nanoTime;
     private final Queue<BucketHistory> running = new ArrayDeque<>();
 
     /** The number of changes that each job's bucket had before the job's last step, without the job's own. */
     private final Map<Long, Long> changesByJob = new HashMap<>();
 
+    /** The time at which each job first had to wait for a data node. */
+    private final Map<Long, Long> waitingSinceNanos = new HashMap<>();
+
     private long listedNanos;
     private int batchSize = MIN_BATCH_SIZE;
     private long ended;
     private Optional<String> alarm = Optional.empty();
 
-    public HistoryJobWorker(BlockingMetadata metadata, LongSupplier nanoTime) {
+    public HistoryJobWorker(BlockingMetadata metadata, ReadabilityCheck readability, LongSupplier nanoTime) {
+        this.readability = readability;
         this.metadata = metadata;
         this.nanoTime = nanoTime;
     }
@@ -65,6 +74,7 @@ public final class HistoryJobWorker implements Worker {
                     .retainAll(running.stream()
                             .map(each -> each.job().orElseThrow().id())
                             .toList());
+            waitingSinceNanos.keySet().retainAll(changesByJob.keySet());
             listedNanos = nanoTime.getAsLong();
         }
         BucketHistory history = running.poll();
@@ -72,7 +82,12 @@ public final class HistoryJobWorker implements Worker {
             return Step.Idle.untilChange(INTERVAL);
         }
         try {
-            if (!continueJob(history.id(), history.job().orElseThrow())) {
+            Optional<HistoryCommand<Boolean>> command =
+                    prepare(history.id(), history.job().orElseThrow());
+            if (command.isEmpty()) {
+                alarm = Optional.of("The restore or fork of bucket " + history.name()
+                        + " is waiting for data nodes that do not respond");
+            } else if (!submit(command.get())) {
                 ended++;
             } else if (nanoTime.getAsLong() - listedNanos < INTERVAL.toNanos()) {
                 running.add(history);
@@ -93,16 +108,30 @@ public final class HistoryJobWorker implements Worker {
         return new Stats(ended, running.size(), "", alarm);
     }
 
-    private boolean continueJob(BucketId bucket, HistoryJob job) {
+    /** Returns the job's next command, or empty if the job must wait for data nodes. */
+    private Optional<HistoryCommand<Boolean>> prepare(BucketId bucket, HistoryJob job) {
         int limit = batchSize
                 + metadata.readLocal(new HistoryQuery.GetHistory(bucket))
                         .flatMap(history -> history.job().map(current -> countNewChanges(history, current)))
                         .orElse(0);
+        if (!job.isCopying()) {
+            return Optional.of(new HistoryCommand.ContinueRemoval(bucket, job.id(), limit));
+        }
+        HistoryQuery.PreviewPage page = metadata.readLocal(new HistoryQuery.PreviewStep(bucket, limit));
+        ReadabilityCheck.Result checked = readability.check(page.data());
+        if (!checked.isCertain()) {
+            long now = nanoTime.getAsLong();
+            if (now - waitingSinceNanos.computeIfAbsent(job.id(), id -> now) < NODE_TIMEOUT.toNanos()) {
+                return Optional.empty();
+            }
+        }
+        return Optional.of(new HistoryCommand.ContinueCopy(
+                bucket, job.id(), limit, page.next().orElse(new byte[0]), List.copyOf(checked.unreadableVersions())));
+    }
+
+    private boolean submit(HistoryCommand<Boolean> command) {
         long startNanos = nanoTime.getAsLong();
-        boolean more = metadata.submit(
-                job.isCopying()
-                        ? new HistoryCommand.ContinueCopy(bucket, job.id(), limit)
-                        : new HistoryCommand.ContinueRemoval(bucket, job.id(), limit));
+        boolean more = metadata.submit(command);
         boolean slow = nanoTime.getAsLong() - startNanos > TARGET_LATENCY.toNanos();
         batchSize =
                 slow ? Math.max(MIN_BATCH_SIZE, batchSize / 2) : Math.min(MAX_BATCH_SIZE, batchSize + MIN_BATCH_SIZE);

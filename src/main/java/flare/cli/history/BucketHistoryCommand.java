@@ -146,6 +146,7 @@ public final class BucketHistoryCommand extends CommandGroup {
             @Mixin BucketOptions bucket,
             @Mixin MomentOptions moment,
             @Mixin KeyOptions keys,
+            @Mixin EncryptionOption encryption,
             @Mixin JobWaiter waiter,
             @Option(
                             names = "--delete-newer",
@@ -166,7 +167,7 @@ public final class BucketHistoryCommand extends CommandGroup {
         if (limit != null && !dryRun) {
             throw new CommandFailedException(ExitCode.USAGE, "--limit applies only to --dry-run.");
         }
-        HistoryCall call = moment.addTo(keys.addTo(bucket.call(dryRun ? "/preview" : "/restore")))
+        HistoryCall call = moment.addTo(keys.addTo(encryption.addTo(bucket.call(dryRun ? "/preview" : "/restore"))))
                 .with("delete-newer", deleteNewer);
         if (dryRun) {
             RestorePreview preview =

@@ -27,6 +27,9 @@ public final class ForkCommand implements Callable<Integer> {
     private final KeyOptions keys = new KeyOptions();
 
     @Mixin
+    private final EncryptionOption encryption = new EncryptionOption();
+
+    @Mixin
     private final JobWaiter waiter = new JobWaiter();
 
     @Override
@@ -34,7 +37,7 @@ public final class ForkCommand implements Callable<Integer> {
         return waiter.finish(
                 source,
                 keys,
-                moment.addTo(keys.addTo(source.call("/fork")))
+                moment.addTo(keys.addTo(encryption.addTo(source.call("/fork"))))
                         .with("to", destination)
                         .fetch("POST", JobStatus.class));
     }

@@ -136,6 +136,7 @@ final class HistoryText {
                 + totals.reverted()
                 + totals.deleted()
                 + totals.kept()
+                + totals.rejected()
                 - preview.keys().size();
         if (more > 0) {
             out.println("... and " + more + " more. --limit lists more keys.");
@@ -186,8 +187,13 @@ final class HistoryText {
                 .ifPresent(others ->
                         out.println("Not restored: " + others + ". A dry run lists the keys that still differ."));
         printKeptHint(totals, out);
-        if (totals.rejected() > 0 && totals.deleted() > 0) {
+        if (totals.deleted() > 0
+                && job.problems().stream().anyMatch(problem -> problem.reason().contains("quota"))) {
             out.println("The restore has also deleted objects, so the rejected keys may fit now. Run it again.");
+        }
+        if (totals.restricted() > 0) {
+            out.println(Text.count(totals.restricted(), "object")
+                    + " came back with fewer grants, because the bucket blocks public ACLs or has ACLs disabled.");
         }
         if (totals.unencrypted() > 0) {
             out.println("Warning: the bucket encrypts by default, but " + Text.count(totals.unencrypted(), "object")
@@ -212,7 +218,7 @@ final class HistoryText {
             case "purge" -> Text.count(job.examined(), "change") + " and " + Text.bytes(totals.bytes()) + " erased";
             case "fork" ->
                 Text.count(totals.recovered(), "object") + " (" + Text.bytes(totals.bytes()) + ") in bucket "
-                        + job.destination();
+                        + job.destination() + (totals.rejected() == 0 ? "" : ", " + totals.rejected() + " rejected");
             default -> summarize(totals);
         };
     }

@@ -101,7 +101,7 @@ final class AdminTarget implements TargetAdmin {
     @Override
     public boolean hasQuota(String bucket, long maxBytes) {
         SpaceStatus.BucketSpace current = buckets.get(bucket);
-        return current != null && Objects.equals(current.maxBytes(), maxBytes);
+        return current != null && current.maxBytes() != null && current.maxBytes() <= maxBytes;
     }
 
     @Override

@@ -22,6 +22,7 @@ public interface TargetAdmin {
     /** Imports the zip file of MinIO's IAM export, and returns the entries for the report. */
     List<ImportReport.Entry> importUsers(byte[] export, boolean dryRun);
 
+    /** Returns true if the bucket has this quota or a stricter one, which an import never raises. */
     boolean hasQuota(String bucket, long maxBytes);
 
     /** Creates a named key for SSE-KMS, and returns false if it already exists. Thread-safe. */

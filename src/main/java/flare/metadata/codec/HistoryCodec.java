@@ -4,6 +4,7 @@ import flare.metadata.wire.HistoryJobRowOrBuilder;
 import flare.metadata.wire.KeySelectionValue;
 import flare.metadata.wire.RestoreTotalsValue;
 import flare.model.BucketName;
+import flare.model.history.EncryptionRules;
 import flare.model.history.HistoryJob;
 import flare.model.history.KeySelection;
 import flare.model.history.RestoreTotals;
@@ -25,6 +26,14 @@ public final class HistoryCodec {
         return new KeySelection(keys.getText(), keys.getExact());
     }
 
+    public static String encode(EncryptionRules rules) {
+        return rules == EncryptionRules.BUCKET ? "" : rules.name();
+    }
+
+    public static EncryptionRules decodeRules(String stored) {
+        return stored.isEmpty() ? EncryptionRules.BUCKET : EncryptionRules.valueOf(stored);
+    }
+
     public static RestoreTotalsValue encode(RestoreTotals totals) {
         return RestoreTotalsValue.newBuilder()
                 .setRecovered(totals.recovered())
@@ -35,6 +44,7 @@ public final class HistoryCodec {
                 .setRejected(totals.rejected())
                 .setUnencrypted(totals.unencrypted())
                 .setBytes(totals.bytes())
+                .setRestricted(totals.restricted())
                 .build();
     }
 
@@ -47,7 +57,8 @@ public final class HistoryCodec {
                 totals.getSkipped(),
                 totals.getRejected(),
                 totals.getUnencrypted(),
-                totals.getBytes());
+                totals.getBytes(),
+                totals.getRestricted());
     }
 
     public static HistoryJob decode(HistoryJobRowOrBuilder job) {

@@ -1,16 +1,19 @@
 package flare.metadata.codec;
 
+import flare.metadata.Command;
 import flare.metadata.FeatureLevel;
 import flare.metadata.HistoryCommand;
 import flare.metadata.codec.CommandSpec.Trait;
 import flare.metadata.wire.Operation.CommandCase;
 import flare.model.BucketName;
 import flare.model.history.BucketHistory;
+import flare.model.history.EncryptionRules;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 
 /** Defines how the {@link HistoryCommand}s are encoded, decoded and validated. */
 final class HistorySpecs {
@@ -72,15 +75,20 @@ final class HistorySpecs {
                                             .setBucket(command.bucket().value())
                                             .setPoint(command.point())
                                             .setKeys(HistoryCodec.encode(command.keys()))
-                                            .setDeleteNewer(command.deleteNewer()),
+                                            .setDeleteNewer(command.deleteNewer())
+                                            .setEncryptionRules(HistoryCodec.encode(command.rules())),
                                     from -> {
                                         var order = from.getStartRestore();
                                         return new HistoryCommand.StartRestore(
                                                 Field.bucket(order.getBucket()),
                                                 order.getPoint(),
                                                 HistoryCodec.decode(order.getKeys()),
-                                                order.getDeleteNewer());
+                                                order.getDeleteNewer(),
+                                                HistoryCodec.decodeRules(order.getEncryptionRules()));
                                     })
+                            .since(command -> levelOf(command.rules()))
+                            .withFallback(command -> new HistoryCommand.StartRestore(
+                                    command.bucket(), command.point(), command.keys(), command.deleteNewer()))
                             .with(Trait.GROWS),
                     CommandSpec.of(
                                     HistoryCommand.StartFork.class,
@@ -90,7 +98,8 @@ final class HistorySpecs {
                                                 .setBucket(command.bucket().value())
                                                 .setKeys(HistoryCodec.encode(command.keys()))
                                                 .setDestination(
-                                                        command.destination().value());
+                                                        command.destination().value())
+                                                .setEncryptionRules(HistoryCodec.encode(command.rules()));
                                         command.point().ifPresent(to.getStartForkBuilder()::setPoint);
                                     },
                                     from -> {
@@ -99,8 +108,12 @@ final class HistorySpecs {
                                                 Field.bucket(order.getBucket()),
                                                 order.hasPoint() ? Optional.of(order.getPoint()) : Optional.empty(),
                                                 HistoryCodec.decode(order.getKeys()),
-                                                new BucketName(order.getDestination()));
+                                                new BucketName(order.getDestination()),
+                                                HistoryCodec.decodeRules(order.getEncryptionRules()));
                                     })
+                            .since(command -> levelOf(command.rules()))
+                            .withFallback(command -> new HistoryCommand.StartFork(
+                                    command.bucket(), command.point(), command.keys(), command.destination()))
                             .with(Trait.GROWS),
                     CommandSpec.of(
                             HistoryCommand.PurgeKeys.class,
@@ -138,14 +151,26 @@ final class HistorySpecs {
                                     HistoryCommand.ContinueCopy.class,
                                     CommandCase.CONTINUE_COPY,
                                     (command, to) -> to.getContinueCopyBuilder()
+                                            .setCheckedThrough(ByteString.copyFrom(command.checkedThrough()))
+                                            .addAllUnreadableVersions(command.unreadableVersions())
                                             .setBucket(command.bucket().value())
                                             .setJob(command.job())
                                             .setLimit(command.limit()),
                                     from -> {
                                         var order = from.getContinueCopy();
                                         return new HistoryCommand.ContinueCopy(
-                                                Field.bucket(order.getBucket()), order.getJob(), order.getLimit());
+                                                Field.bucket(order.getBucket()),
+                                                order.getJob(),
+                                                order.getLimit(),
+                                                order.getCheckedThrough().toByteArray(),
+                                                order.getUnreadableVersionsList());
                                     })
+                            .since(command -> command.checkedThrough().length == 0
+                                            && command.unreadableVersions().isEmpty()
+                                    ? FeatureLevel.HISTORY
+                                    : FeatureLevel.DESTINATION_RULES)
+                            .withFallback(command ->
+                                    new HistoryCommand.ContinueCopy(command.bucket(), command.job(), command.limit()))
                             .checked(command -> CommandCheck.limit(command.limit()))
                             .with(Trait.GROWS),
                     CommandSpec.of(
@@ -161,10 +186,18 @@ final class HistorySpecs {
                                                 Field.bucket(order.getBucket()), order.getJob(), order.getLimit());
                                     })
                             .checked(command -> CommandCheck.limit(command.limit())))
-            .<CommandSpec<?, ?>>map(spec -> spec.since(FeatureLevel.HISTORY))
+            .<CommandSpec<?, ?>>map(HistorySpecs::sinceHistory)
             .toList();
 
     private HistorySpecs() {}
+
+    private static <R, C extends Command<R>> CommandSpec<R, C> sinceHistory(CommandSpec<R, C> spec) {
+        return spec.since(command -> Math.max(FeatureLevel.HISTORY, spec.level(command)));
+    }
+
+    private static int levelOf(EncryptionRules rules) {
+        return rules == EncryptionRules.BUCKET ? FeatureLevel.HISTORY : FeatureLevel.DESTINATION_RULES;
+    }
 
     private static void checkPeriod(Duration keep) {
         CommandCheck.require(!keep.isNegative() && keep.compareTo(BucketHistory.MAX_KEEP) <= 0, "history period", keep);

@@ -4,17 +4,23 @@ import flare.metadata.HandlerTable;
 import flare.metadata.HistoryQuery;
 import flare.metadata.codec.EntryCodec;
 import flare.metadata.codec.HistoryCodec;
+import flare.metadata.rows.BucketRules;
 import flare.metadata.rows.ExtentsBudget;
 import flare.metadata.rows.Family;
 import flare.metadata.rows.HistoryRows;
 import flare.metadata.rows.Keys;
+import flare.metadata.rows.RestoreRules;
 import flare.metadata.rows.RestoreScan;
 import flare.metadata.rows.RowReader;
+import flare.metadata.rows.StoredBytes;
+import flare.metadata.wire.ExtentsRow;
 import flare.metadata.wire.HistoryJobRow;
+import flare.metadata.wire.HistoryJobRowOrBuilder;
 import flare.metadata.wire.HistoryRow;
+import flare.metadata.wire.ObjectRow;
 import flare.metadata.wire.PositionRow;
+import flare.model.BlobId;
 import flare.model.BucketId;
-import flare.model.BucketInfo.DocumentKind;
 import flare.model.history.BucketHistory;
 import flare.model.history.HistoryChange;
 import flare.model.history.HistoryJob;
@@ -42,7 +48,8 @@ final class HistoryQueries {
             .onQuery(HistoryQuery.ListJobs.class, HistoryQueries::jobs)
             .onQuery(HistoryQuery.FindPoint.class, HistoryQueries::point)
             .onQuery(HistoryQuery.ListRecords.class, HistoryQueries::records)
-            .onQuery(HistoryQuery.PreviewRestore.class, HistoryQueries::preview);
+            .onQuery(HistoryQuery.PreviewRestore.class, HistoryQueries::preview)
+            .onQuery(HistoryQuery.PreviewStep.class, HistoryQueries::previewStep);
 
     private final RowReader rows;
 
@@ -110,16 +117,45 @@ final class HistoryQueries {
                 .setStartSequence(state.getNext())
                 .setDeleteNewer(query.deleteNewer())
                 .setCursor(ByteString.copyFrom(query.after()));
-        String encryption = DocumentKind.ENCRYPTION.name();
-        boolean encrypts = rows.get(Family.DOCUMENT, Keys.document(query.bucket(), encryption)) != null
-                || state.getDeleted().getDocumentsList().stream()
-                        .anyMatch(document -> document.getKind().equals(encryption));
+        return preview(state, job.setEncryptionRules(HistoryCodec.encode(query.rules())), HistoryQuery.PAGE_SIZE);
+    }
+
+    private HistoryQuery.PreviewPage previewStep(HistoryQuery.PreviewStep query) {
+        return find(query.bucket())
+                .flatMap(HistoryRows::runningJob)
+                .map(job -> preview(state(query.bucket()), job, query.limit()))
+                .orElse(new HistoryQuery.PreviewPage(List.of(), List.of(), Optional.empty()));
+    }
+
+    private HistoryQuery.PreviewPage preview(HistoryRow state, HistoryJobRowOrBuilder job, int limit) {
+        BucketRules rules = BucketRules.of(rows, state, HistoryCodec.decodeRules(job.getEncryptionRules()));
+        RestoreRules restore = new RestoreRules(rows, rules, job.getDestination() != 0 || state.hasDeleted());
+        ExtentsBudget extents = new ExtentsBudget(rows);
         List<RestoredKey> keys = new ArrayList<>();
-        RestoreScan.Scanned scanned = new RestoreScan(rows, history, job, new ExtentsBudget(rows))
-                .forEach(
-                        HistoryQuery.PAGE_SIZE,
-                        difference -> keys.add(difference.describe(difference.action(), encrypts)));
-        return new HistoryQuery.PreviewPage(keys, scanned.next());
+        List<HistoryQuery.EarlierData> data = new ArrayList<>();
+        RestoreScan.Scanned scanned = new RestoreScan(rows, new HistoryRows(rows, state), job, extents, rules::adapt)
+                .forEach(limit, new byte[0], difference -> {
+                    RestoredKey key = restore.describe(difference, difference.action());
+                    ObjectRow earlier = difference.earlier();
+                    keys.add(earlier != null && restore.findViolation(earlier).isPresent() ? key.rejected() : key);
+                    if (earlier != null && difference.hasChanged()) {
+                        List<HistoryQuery.BlobRange> ranges = blobRanges(extents.read(earlier.getVersion()));
+                        if (!ranges.isEmpty()) {
+                            data.add(new HistoryQuery.EarlierData(key.key(), earlier.getVersion(), ranges));
+                        }
+                    }
+                });
+        return new HistoryQuery.PreviewPage(keys, data, scanned.next());
+    }
+
+    private static List<HistoryQuery.BlobRange> blobRanges(ExtentsRow extents) {
+        return extents.getSlicesList().stream()
+                .filter(slice -> !slice.hasInline())
+                .map(slice -> new HistoryQuery.BlobRange(
+                        new BlobId(slice.getSession(), slice.getCounter()),
+                        StoredBytes.offset(slice),
+                        StoredBytes.end(slice)))
+                .toList();
     }
 
     private Optional<HistoryRows> find(BucketId bucket) {

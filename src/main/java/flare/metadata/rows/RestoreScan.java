@@ -8,7 +8,6 @@ import flare.model.BucketId;
 import flare.model.ObjectKey;
 import flare.model.history.KeySelection;
 import flare.model.history.RestoreAction;
-import flare.model.history.RestoredKey;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -18,6 +17,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,17 +28,12 @@ import org.jspecify.annotations.Nullable;
  * is always in one of the two, whatever is written between two pages.
  */
 public final class RestoreScan {
-    /** @param earlier the object at the job's point, if the key had one */
+    /**
+     * @param earlier the object at the job's point, if the key had one
+     * @param hasChanged false for a key of a fork that is still as it was at the point
+     */
     public record Difference(
-            ObjectKey key, RestoreAction action, @Nullable ObjectRow earlier, long size) {
-        public RestoredKey describe(RestoreAction outcome, boolean bucketEncrypts) {
-            return new RestoredKey(
-                    key.text(),
-                    outcome,
-                    size,
-                    bucketEncrypts && earlier != null && !earlier.getExtras().hasEncryption());
-        }
-    }
+            ObjectKey key, RestoreAction action, @Nullable ObjectRow earlier, long size, boolean hasChanged) {}
 
     /** @param next the cursor for the following page, or empty at the end */
     public record Scanned(int examined, Optional<byte[]> next) {}
@@ -53,8 +48,16 @@ public final class RestoreScan {
     private final BucketId bucket;
     private final KeySelection keys;
     private final boolean fork;
+    private final UnaryOperator<ObjectRow> adapt;
 
-    public RestoreScan(RowReader rows, HistoryRows history, HistoryJobRowOrBuilder job, ExtentsBudget extents) {
+    /** @param adapt returns an earlier object as the job would write it */
+    public RestoreScan(
+            RowReader rows,
+            HistoryRows history,
+            HistoryJobRowOrBuilder job,
+            ExtentsBudget extents,
+            UnaryOperator<ObjectRow> adapt) {
+        this.adapt = adapt;
         this.rows = rows;
         this.history = history;
         this.job = job;
@@ -64,18 +67,26 @@ public final class RestoreScan {
         this.fork = job.getDestination() != 0;
     }
 
-    /** Examines up to {@code limit} keys or records after the job's cursor. No scan is open while {@code action} runs. */
-    public Scanned forEach(int limit, Consumer<Difference> action) {
+    /**
+     * Examines up to {@code limit} keys or records after the job's cursor. No scan is open while {@code action} runs.
+     *
+     * @param through the last position to examine, or empty for no bound
+     */
+    public Scanned forEach(int limit, byte[] through, Consumer<Difference> action) {
         byte[] cursor = job.getCursor().toByteArray();
         List<Candidate> candidates =
                 !fork && keys.equals(KeySelection.ALL) ? inRecordOrder(cursor, limit) : inKeyOrder(cursor, limit);
         int examined = 0;
         for (Candidate candidate : candidates) {
+            if (through.length > 0 && Arrays.compareUnsigned(candidate.cursor(), through) > 0) {
+                return new Scanned(examined, Optional.of(cursor));
+            }
+            cursor = candidate.cursor();
             if (fork || candidate.record().orElse(Long.MAX_VALUE) < job.getStartSequence()) {
                 compare(ObjectKey.of(candidate.key()), candidate.record()).ifPresent(action);
             }
             if (++examined == limit || extents.isExhausted()) {
-                return new Scanned(examined, Optional.of(candidate.cursor()));
+                return new Scanned(examined, Optional.of(cursor));
             }
         }
         return new Scanned(examined, Optional.empty());
@@ -147,13 +158,14 @@ public final class RestoreScan {
             RestoreAction action = job.getDeleteNewer() ? RestoreAction.DELETE : RestoreAction.KEEP;
             return current == null
                     ? Optional.empty()
-                    : Optional.of(new Difference(key, action, null, current.getSize()));
+                    : Optional.of(new Difference(key, action, null, current.getSize(), true));
         } else if (current == null) {
-            return Optional.of(new Difference(key, RestoreAction.RECOVER, earlier, earlier.getSize()));
+            return Optional.of(
+                    new Difference(key, RestoreAction.RECOVER, earlier, earlier.getSize(), sequence.isPresent()));
         }
         return matches(earlier, current)
                 ? Optional.empty()
-                : Optional.of(new Difference(key, RestoreAction.REVERT, earlier, earlier.getSize()));
+                : Optional.of(new Difference(key, RestoreAction.REVERT, earlier, earlier.getSize(), true));
     }
 
     private @Nullable ObjectRow before(long sequence) {
@@ -163,7 +175,9 @@ public final class RestoreScan {
 
     /** Also compares the extents, because a replica write can give other content the same ETag. */
     private boolean matches(ObjectRow earlier, ObjectRow current) {
-        return restorable(earlier).equals(restorable(current))
+        ObjectRow now = restorable(current);
+        return (restorable(earlier).equals(now)
+                        || restorable(adapt.apply(earlier)).equals(now))
                 && (earlier.getVersion() == current.getVersion()
                         || extents.read(earlier.getVersion()).equals(extents.read(current.getVersion())));
     }

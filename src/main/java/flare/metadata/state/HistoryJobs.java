@@ -70,7 +70,8 @@ final class HistoryJobs {
         HistoryRow.Builder history = historyAt(start.bucket(), start.point());
         HistoryJobRow.Builder job = begin(history, Kind.RESTORE, start.point())
                 .setKeys(HistoryCodec.encode(start.keys()))
-                .setDeleteNewer(start.deleteNewer());
+                .setDeleteNewer(start.deleteNewer())
+                .setEncryptionRules(HistoryCodec.encode(start.rules()));
         return save(job.setExpected(
                 start.keys().equals(KeySelection.ALL) ? job.getStartSequence() - job.getPointSequence() : 0));
     }
@@ -94,6 +95,7 @@ final class HistoryJobs {
                 .setKeys(HistoryCodec.encode(start.keys()))
                 .setDestination(fork.getId())
                 .setDestinationName(name)
+                .setEncryptionRules(HistoryCodec.encode(start.rules()))
                 .setExpected(source != null && countable ? source.getObjects() : 0));
     }
 
@@ -140,7 +142,7 @@ final class HistoryJobs {
         BucketRow.Builder target = batch.bucket(isFork ? new BucketId(job.getDestination()) : step.bucket());
         if (target == null) {
             end(job, State.CANCELED);
-        } else if (!new RestoreStep(entry, objects, rows(history), job, target).run(step.limit())) {
+        } else if (!new RestoreStep(entry, objects, rows(history), job, target).run(step)) {
             if (isFork) {
                 open(target, history);
             }

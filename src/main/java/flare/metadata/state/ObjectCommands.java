@@ -1,11 +1,14 @@
 package flare.metadata.state;
 
+import flare.metadata.ClusterState;
 import flare.metadata.Command;
+import flare.metadata.FeatureLevel;
 import flare.metadata.HandlerTable;
 import flare.metadata.codec.CodingCodec;
 import flare.metadata.codec.KeyCodec;
 import flare.metadata.codec.ValueCodec;
 import flare.metadata.rows.BucketRows;
+import flare.metadata.rows.BucketRules;
 import flare.metadata.rows.EntryBatch;
 import flare.metadata.rows.Extents;
 import flare.metadata.rows.Family;
@@ -24,6 +27,7 @@ import flare.model.BucketInfo.Versioning;
 import flare.model.CiphertextSize;
 import flare.model.Deletion;
 import flare.model.Fault;
+import flare.model.FlareException;
 import flare.model.NodeId;
 import flare.model.ObjectAttributes;
 import flare.model.ObjectExtras;
@@ -33,6 +37,7 @@ import flare.model.VersionId;
 import flare.model.VersionMark;
 import flare.model.WriteCondition;
 import flare.model.encryption.WrappedKey;
+import flare.model.history.EncryptionRules;
 import flare.model.layout.ChunkRecord;
 import flare.model.replica.Replica;
 import java.time.Instant;
@@ -127,9 +132,16 @@ final class ObjectCommands {
                 replica.isPresent() ? extras : extras.withLock(buckets.lockForNewVersion(bucket, extras.lock())),
                 new VersionMark(versions.newId(bucket), true, false),
                 created.parts());
-        return replica.isPresent()
-                ? replicas.admit(bucket, info, replica.get())
-                : versions.tracker().orderAsNewest(bucket, info);
+        if (replica.isEmpty()) {
+            return versions.tracker().orderAsNewest(bucket, info);
+        }
+        // A replicated version has already got the default retention, at every feature level.
+        ObjectInfo admitted = replicas.admit(bucket, info, replica.get());
+        return admitted.isReplicated() || !obeysBucketRules()
+                ? admitted
+                : admitted.withExtras(admitted.extras()
+                        .withLock(buckets.lockForNewVersion(
+                                bucket, admitted.extras().lock())));
     }
 
     /** Stores the extents as the key's newest version. The caller must already have added their blob references. */
@@ -190,11 +202,12 @@ final class ObjectCommands {
         checkCondition(rename.condition(), replaced, rename.key());
         if (!rename.key().equals(rename.source().key())) {
             versions.checkHistoryLimit(bucket);
+            ObjectRow moved = obeysBucketRules() ? admitRenamed(bucket, source) : source;
             references.putShared(entry.version(), references.extents(source.getVersion()));
             versions.addBackdated(
                     bucket,
                     rename.key(),
-                    source.toBuilder()
+                    moved.toBuilder()
                             .setVersion(entry.version())
                             .clearProvenance()
                             .clearTracking()
@@ -203,6 +216,21 @@ final class ObjectCommands {
             versions.remove(bucket, rename.source().key(), source, false);
         }
         return new Command.Done();
+    }
+
+    private ObjectRow admitRenamed(BucketRow.Builder bucket, ObjectRow source) {
+        BucketRules rules = BucketRules.of(batch, bucket, EncryptionRules.BUCKET);
+        rules.findViolation(source).ifPresent(reason -> {
+            throw new FlareException(
+                    Fault.INVALID_REQUEST,
+                    reason + ". A rename cannot change its encryption, so copy it to the new key and delete it");
+        });
+        return rules.adapt(source);
+    }
+
+    boolean obeysBucketRules() {
+        ClusterState state = cluster.cluster();
+        return state != null && state.featureLevel() >= FeatureLevel.DESTINATION_RULES;
     }
 
     /** Returns the source of a copy. Fails with CONFLICT if it is no longer the expected version. */

@@ -1,10 +1,13 @@
 package flare.metadata.state;
 
+import flare.metadata.HistoryCommand;
 import flare.metadata.codec.HistoryCodec;
 import flare.metadata.codec.ValueCodec;
 import flare.metadata.rows.BucketRows;
+import flare.metadata.rows.BucketRules;
 import flare.metadata.rows.ExtentsBudget;
 import flare.metadata.rows.HistoryRows;
+import flare.metadata.rows.RestoreRules;
 import flare.metadata.rows.RestoreScan;
 import flare.metadata.rows.VersionRows;
 import flare.metadata.wire.BucketRow;
@@ -20,16 +23,22 @@ import flare.model.VersionId;
 import flare.model.VersionMark;
 import flare.model.history.RestoreAction;
 import flare.model.history.RestoreTotals;
+import flare.model.history.RestoredKey;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 
 /**
  * Writes one page of a restore or fork. Each object shares the blobs of its earlier version, so no chunk is written. A restore
- * goes through {@link VersionCommands} like a client's write, so locks, events, replication and the history apply to it.
+ * goes through {@link VersionCommands} like a client's write, so locks, events, replication and the history apply to it. Both obey the
+ * {@link RestoreRules}.
  */
 final class RestoreStep {
     private static final int MAX_PROBLEMS = 20;
+    private static final String UNREADABLE =
+            "The data of the earlier object cannot be read. If a data node is down, start it and"
+                    + " try again. Otherwise, run 'flare fsck --disks'";
 
     private final ApplyContext entry;
     private final ObjectCommands objects;
@@ -37,6 +46,10 @@ final class RestoreStep {
     private final HistoryJobRow.Builder job;
     private final BucketRow.Builder target;
     private final ExtentsBudget extents;
+    private final RestoreRules rules;
+    /** False at an earlier feature level, whose log entries must keep their results. */
+    private final boolean obeysRules;
+
     private RestoreTotals totals;
 
     RestoreStep(
@@ -51,28 +64,47 @@ final class RestoreStep {
         this.job = job;
         this.target = target;
         this.extents = new ExtentsBudget(entry.batch());
+        this.rules = new RestoreRules(
+                entry.batch(),
+                BucketRules.of(entry.batch(), target, HistoryCodec.decodeRules(job.getEncryptionRules())),
+                job.getDestination() != 0);
+        this.obeysRules = objects.obeysBucketRules();
         this.totals = HistoryCodec.decode(job.getTotals());
     }
 
     /** Returns true if more keys may remain. */
-    boolean run(int limit) {
-        if (entry.spareVersions() < limit) {
+    boolean run(HistoryCommand.ContinueCopy step) {
+        if (entry.spareVersions() < step.limit()) {
             return true;
         }
-        RestoreScan.Scanned scanned = new RestoreScan(entry.batch(), history, job, extents)
-                .forEach(limit, difference -> {
+        Set<Long> unreadable = Set.copyOf(step.unreadableVersions());
+        RestoreScan.Scanned scanned = new RestoreScan(entry.batch(), history, job, extents, this::adapt)
+                .forEach(step.limit(), step.checkedThrough(), difference -> {
                     entry.advanceVersion();
-                    RestoreAction outcome = job.getDestination() == 0 ? restore(difference) : addToFork(difference);
-                    totals = totals.plus(difference.describe(outcome, BucketRows.encrypts(target)));
+                    RestoredKey key = rules.describe(difference, write(difference, unreadable));
+                    totals = totals.plus(obeysRules ? key : key.unrestricted());
                 });
         job.setTotals(HistoryCodec.encode(totals)).setExamined(job.getExamined() + scanned.examined());
         scanned.next().ifPresent(cursor -> job.setCursor(ByteString.copyFrom(cursor)));
         return scanned.next().isPresent();
     }
 
+    private RestoreAction write(RestoreScan.Difference difference, Set<Long> unreadable) {
+        Optional<String> rejection = Optional.ofNullable(difference.earlier())
+                .filter(earlier -> obeysRules)
+                .flatMap(earlier -> unreadable.contains(earlier.getVersion())
+                        ? Optional.of(UNREADABLE)
+                        : rules.findViolation(earlier));
+        if (rejection.isPresent()) {
+            report(difference.key(), rejection.get());
+            return RestoreAction.REJECT;
+        }
+        return rules.isFork() ? addToFork(difference) : restore(difference);
+    }
+
     private RestoreAction addToFork(RestoreScan.Difference difference) {
         ObjectRow earlier = Objects.requireNonNull(difference.earlier());
-        ObjectRow.Builder row = RestoreScan.restorable(earlier).toBuilder()
+        ObjectRow.Builder row = RestoreScan.restorable(adapt(earlier)).toBuilder()
                 .setVersion(entry.version())
                 .setModifiedMillis(earlier.getModifiedMillis());
 
@@ -113,7 +145,7 @@ final class RestoreStep {
     private ObjectRow describe(ObjectKey key, ObjectRow earlier) {
         VersionId id = newId(key);
         objects.versions().checkQuota(target, key, id, earlier.getSize());
-        ObjectInfo from = ValueCodec.decode(key, RestoreScan.restorable(earlier), true);
+        ObjectInfo from = ValueCodec.decode(key, RestoreScan.restorable(adapt(earlier)), true);
         var created =
                 new ObjectCommands.NewVersion(from.size(), from.etag(), from.attributes(), from.extras(), from.parts());
         return ValueCodec.encode(
@@ -131,6 +163,10 @@ final class RestoreStep {
         return hidden == null || hidden.getDeleteMarker()
                 ? objects.versions().newId(target)
                 : VersionRows.localId(target, entry.version());
+    }
+
+    private ObjectRow adapt(ObjectRow earlier) {
+        return obeysRules ? rules.bucket().adapt(earlier) : earlier;
     }
 
     private void add(ObjectKey key, ObjectRow row, ObjectRow earlier) {

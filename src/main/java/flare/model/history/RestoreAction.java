@@ -12,6 +12,6 @@ public enum RestoreAction {
     KEEP,
     /** The key remains as it is, because it has changed since the restore began. */
     SKIP,
-    /** The bucket has rejected the write, for example because of its quota. */
+    /** The earlier object cannot be read, or the bucket's quota or encryption rules do not allow it. */
     REJECT
 }

@@ -7,6 +7,7 @@ import java.util.function.ToIntFunction;
  *
  * @param unencrypted the unencrypted objects that were written to a bucket with default encryption
  * @param bytes the size of the recovered and reverted objects
+ * @param restricted the objects that were written without grants that the bucket no longer allows
  */
 public record RestoreTotals(
         long recovered,
@@ -16,8 +17,9 @@ public record RestoreTotals(
         long skipped,
         long rejected,
         long unencrypted,
-        long bytes) {
-    public static final RestoreTotals NONE = new RestoreTotals(0, 0, 0, 0, 0, 0, 0, 0);
+        long bytes,
+        long restricted) {
+    public static final RestoreTotals NONE = new RestoreTotals(0, 0, 0, 0, 0, 0, 0, 0, 0);
 
     public RestoreTotals plus(RestoredKey key) {
         ToIntFunction<RestoreAction> count = action -> key.action() == action ? 1 : 0;
@@ -30,6 +32,7 @@ public record RestoreTotals(
                 skipped + count.applyAsInt(RestoreAction.SKIP),
                 rejected + count.applyAsInt(RestoreAction.REJECT),
                 unencrypted + (written && key.unencrypted() ? 1 : 0),
-                bytes + (written ? key.size() : 0));
+                bytes + (written ? key.size() : 0),
+                restricted + (written && key.restricted() ? 1 : 0));
     }
 }

@@ -17,12 +17,15 @@ import flare.admin.ServingCheck;
 import flare.admin.SettingsAdministration;
 import flare.admin.doctor.Doctor;
 import flare.admin.doctor.ReadyCheck;
+import flare.admin.history.RestoreAdministration;
 import flare.admin.identity.IdentityAdministration;
 import flare.admin.json.ApplyResult;
 import flare.admin.json.DiskStatus;
 import flare.admin.json.NodeHealth;
 import flare.admin.json.S3Address;
 import flare.auth.iam.UserService;
+import flare.background.history.ReadabilityCheck;
+import flare.background.worker.BlockingMetadata;
 import flare.config.Settings;
 import flare.http.token.ClusterSecret;
 import flare.metadata.InMemoryMetadata;
@@ -34,6 +37,7 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -139,7 +143,13 @@ abstract class AdminPortFixture {
                 keys,
                 () -> {
                     throw new UnsupportedOperationException("no replication");
-                });
+                },
+                new RestoreAdministration(
+                        reader,
+                        InstantSource.system(),
+                        new ReadabilityCheck(
+                                new BlockingMetadata(reader.metadata(), reader.timeout()), chunks -> Map.of()),
+                        false));
     }
 
     /** Fails unless a test overrides it. */

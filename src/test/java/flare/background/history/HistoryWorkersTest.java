@@ -6,32 +6,45 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import flare.admin.MetadataReader;
 import flare.admin.history.HistoryRequest;
 import flare.admin.history.RestoreAdministration;
+import flare.background.repair.copies.CopyVerifier.Verdict;
 import flare.background.worker.BlockingMetadata;
 import flare.background.worker.Worker;
 import flare.metadata.Command;
+import flare.metadata.FeatureLevel;
 import flare.metadata.HistoryCommand;
 import flare.metadata.HistoryQuery;
 import flare.metadata.WorkerCursor;
 import flare.metadata.state.StoredMetadata;
+import flare.model.BlobId;
 import flare.model.BucketId;
 import flare.model.BucketName;
+import flare.model.ChunkId;
+import flare.model.NodeId;
 import flare.model.ObjectAttributes;
 import flare.model.ObjectKey;
 import flare.model.WriteCondition;
 import flare.model.history.BucketHistory;
 import flare.model.history.HistoryJob;
 import flare.model.history.KeySelection;
+import flare.model.history.RestoreTotals;
+import flare.model.layout.ChunkRecord;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.UUID;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class HistoryWorkersTest {
     private static final Duration KEEP = Duration.ofMinutes(1);
@@ -42,6 +55,7 @@ class HistoryWorkersTest {
     private BucketId bucket;
     private int nextKey = 100_000;
     private long nanos;
+    private Verdict verdict = Verdict.GOOD;
 
     @BeforeEach
     void createBucket(@TempDir Path directory) throws IOException {
@@ -92,6 +106,52 @@ class HistoryWorkersTest {
         assertThat(history().job().orElseThrow().examined()).isEqualTo(2 * first);
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void restoreWaitsForASilentDataNodeBeforeItRejectsAnObject(boolean returns) {
+        startRestoreOfABlob();
+        Worker worker = new HistoryJobWorker(metadata, readability(), () -> nanos);
+        verdict = Verdict.NO_RESPONSE;
+
+        worker.step();
+        assertThat(history().job()).isPresent();
+        assertThat(worker.stats().alarm()).get().asString().contains("waiting for data nodes");
+
+        verdict = returns ? Verdict.GOOD : verdict;
+        nanos += Duration.ofMinutes(1).toNanos();
+        worker.step();
+
+        assertThat(metadata.read(new HistoryQuery.ListJobs(bucket)).get(0).totals())
+                .extracting(RestoreTotals::recovered, RestoreTotals::rejected)
+                .containsExactly(returns ? 1L : 0L, returns ? 0L : 1L);
+    }
+
+    @Test
+    void restoreThatNeedsTheBucketsRulesIsRefusedBelowTheirFeatureLevel(@TempDir Path directory) throws IOException {
+        stored.close();
+        stored = new StoredMetadata(directory);
+        stored.execute(new Command.OpenSession(new UUID(0, 2), Optional.empty()));
+        for (int level = 2; level < FeatureLevel.DESTINATION_RULES; level++) {
+            stored.execute(new Command.RaiseFeatureLevel(level));
+        }
+        metadata = new BlockingMetadata(stored, Duration.ofMinutes(1));
+        bucket = stored.execute(new Command.CreateBucket(new BucketName("photos")));
+        stored.execute(new HistoryCommand.SetHistory(bucket, KEEP, Optional.empty(), false));
+        startRestoreOfABlob();
+        HistoryJob job = history().job().orElseThrow();
+        stored.execute(new HistoryCommand.CancelJob(bucket, job.id()));
+        var restores = new RestoreAdministration(
+                new MetadataReader(stored, KEEP), InstantSource.system(), readability(), true);
+        var request = new HistoryRequest(
+                history().name(), Optional.empty(), Optional.empty(), Optional.of(job.point()), KeySelection.ALL);
+
+        assertThatThrownBy(() -> restores.restore(request, new RestoreAdministration.Options(false, false)))
+                .hasMessageContaining("feature-level=");
+        assertThat(restores.restore(request, new RestoreAdministration.Options(false, true))
+                        .state())
+                .isEqualTo("running");
+    }
+
     @Test
     void nothingExpiresAfterAMetadataRestoreUntilDeletionIsResumed() {
         appendKeys(1);
@@ -115,7 +175,34 @@ class HistoryWorkersTest {
     /** Returns a worker to which every command seems slow, so that it uses its smallest batch size. */
     private Worker slowJobWorker() {
         return new HistoryJobWorker(
-                metadata, () -> nanos += Duration.ofSeconds(1).toNanos());
+                metadata, readability(), () -> nanos += Duration.ofSeconds(1).toNanos());
+    }
+
+    private ReadabilityCheck readability() {
+        return new ReadabilityCheck(
+                metadata,
+                chunks -> chunks.stream()
+                        .collect(Collectors.toMap(
+                                ChunkRecord::id, chunk -> Map.of(chunk.nodes().get(0), verdict))));
+    }
+
+    /** Starts to restore a deleted object whose data is on a data node. */
+    private void startRestoreOfABlob() {
+        NodeId node = stored.execute(new Command.AddNode(new UUID(9, 9), URI.create("http://127.0.0.1:9"), "zone", 1));
+        BlobId blob = new BlobId(stored.execute(new Command.OpenSession(new UUID(8, 8), Optional.empty())), 1);
+        ChunkRecord chunk = new ChunkRecord(new ChunkId(blob, 0), 10, 1, List.of(node));
+        ObjectKey key = ObjectKey.of("key");
+        long point = stored.execute(new Command.PutObject(
+                        bucket,
+                        key,
+                        10,
+                        "etag",
+                        ObjectAttributes.NONE,
+                        new Command.NewContent.Blob(blob, 1, List.of(chunk)),
+                        WriteCondition.NONE))
+                .version();
+        stored.execute(new Command.DeleteObject(bucket, key, WriteCondition.NONE));
+        stored.execute(new HistoryCommand.StartRestore(bucket, point, KeySelection.ALL, false));
     }
 
     private long recordsAfterTrim() {
@@ -145,7 +232,8 @@ class HistoryWorkersTest {
     @Test
     void onlyTheOperatorCancelsAPurge() {
         stored.execute(new HistoryCommand.PurgeKeys(bucket, LOGS));
-        var restores = new RestoreAdministration(new MetadataReader(stored, KEEP), InstantSource.system());
+        var restores = new RestoreAdministration(
+                new MetadataReader(stored, KEEP), InstantSource.system(), readability(), false);
         HistoryRequest request = HistoryRequest.of(history().name());
 
         assertThatThrownBy(() -> restores.cancel(request, false)).hasMessageContaining("cannot cancel a purge");

@@ -72,6 +72,34 @@ class ImportFromFlareTest {
         }
     }
 
+    @Test
+    void obeysTheRulesOfAnExistingBucket(@TempDir Path directory) {
+        try (ImportServer source = new ImportServer(directory.resolve("source"));
+                ImportServer target = new ImportServer(directory.resolve("target"))) {
+            source.send("PUT", "/vault", "");
+            source.send(
+                    "PUT",
+                    "/vault?versioning",
+                    "<VersioningConfiguration><Status>Enabled</Status></VersioningConfiguration>");
+            source.send("PUT", "/vault/page", "text");
+            target.send("PUT", "/vault", "", "x-amz-bucket-object-lock-enabled", "true");
+            target.send("PUT", "/vault?object-lock", """
+                    <ObjectLockConfiguration><ObjectLockEnabled>Enabled</ObjectLockEnabled><Rule><DefaultRetention>
+                    <Mode>GOVERNANCE</Mode><Days>1</Days></DefaultRetention></Rule></ObjectLockConfiguration>""");
+            target.send("PUT", "/vault?encryption", """
+                    <ServerSideEncryptionConfiguration><Rule><ApplyServerSideEncryptionByDefault>
+                    <SSEAlgorithm>AES256</SSEAlgorithm></ApplyServerSideEncryptionByDefault></Rule>
+                    </ServerSideEncryptionConfiguration>""");
+
+            run(source, target);
+            assertThat(run(source, target, "--final", "--verify-bytes")).contains("The import is finished");
+
+            var imported = target.send("GET", "/vault/page", "");
+            assertThat(imported.header("x-amz-server-side-encryption")).contains("AES256");
+            assertThat(imported.header("x-amz-object-lock-mode")).contains("GOVERNANCE");
+        }
+    }
+
     private static String retention(String mode, int year) {
         return "<Retention><Mode>" + mode + "</Mode><RetainUntilDate>" + year
                 + "-01-01T00:00:00Z</RetainUntilDate></Retention>";

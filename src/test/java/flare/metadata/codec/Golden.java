@@ -56,6 +56,7 @@ enum Golden {
     LEADING_SLASHES("level-12-leading-slashes", GoldenLeadingSlashes::entry),
     RENAME("level-12-rename", GoldenRename::entry),
     HISTORY("level-12-history", GoldenHistory::entry),
+    RESTORE_RULES("level-13-restore-rules", GoldenHistory::withRules),
     NAMED_KEYS("level-12-named-keys", GoldenNamedKeys::entry);
 
     /** The log position of every entry except the first. */

@@ -9,6 +9,7 @@ import flare.model.BucketName;
 import flare.model.ObjectAttributes;
 import flare.model.ObjectKey;
 import flare.model.WriteCondition;
+import flare.model.history.EncryptionRules;
 import flare.model.history.KeySelection;
 import java.time.Duration;
 import java.time.Instant;
@@ -32,6 +33,28 @@ final class GoldenHistory {
 
     static EntryCodec.Entry entry() {
         return new GoldenHistory().build();
+    }
+
+    /** Returns the commands with the fields that feature level 13 has added. */
+    static EntryCodec.Entry withRules() {
+        return new GoldenHistory().buildWithRules();
+    }
+
+    private EntryCodec.Entry buildWithRules() {
+        add(new HistoryCommand.SetDefaultHistory(Duration.ofDays(7)));
+        add(new Command.CreateBucket(new BucketName("undo")));
+        long point = put("a", 1);
+        delete("a");
+        long job = add(
+                new HistoryCommand.StartRestore(BUCKET, point, KeySelection.key("a"), false, EncryptionRules.IGNORED));
+        add(new HistoryCommand.ContinueCopy(BUCKET, job, 10, new byte[] {'a'}, List.of(point - 1)));
+        add(new HistoryCommand.StartFork(
+                BUCKET,
+                Optional.of(point),
+                KeySelection.ALL,
+                new BucketName("running"),
+                EncryptionRules.BUCKET_AND_SERVER));
+        return new EntryCodec.Entry(GoldenEntry.STAMP_MILLIS + 1, commands);
     }
 
     private EntryCodec.Entry build() {

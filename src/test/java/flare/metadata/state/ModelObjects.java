@@ -68,12 +68,17 @@ final class ModelObjects {
         return add(bucket, info, content(put.content(), put.size(), put.extras().encryption()));
     }
 
-    /** Adds the properties of the replica, or else the bucket's default retention. */
+    /** Adds the properties of the replica, and the bucket's default retention. */
     ObjectInfo finish(ModelBucket bucket, ObjectInfo info, Optional<Replica> replica) {
         VersionLock lock = locks.lockForNewVersion(bucket, info.extras().lock());
-        return replica.isPresent()
-                ? replicas.admit(bucket, info, replica.get())
-                : info.withExtras(info.extras().withLock(lock));
+        if (replica.isEmpty()) {
+            return info.withExtras(info.extras().withLock(lock));
+        }
+        ObjectInfo imported = replicas.admit(bucket, info, replica.get());
+        return entry.featureLevel < 13
+                ? imported
+                : imported.withExtras(imported.extras()
+                        .withLock(locks.lockForNewVersion(bucket, replica.get().lock())));
     }
 
     /** Converts new content. It adds no references, except that a new blob starts with one. */
@@ -150,6 +155,12 @@ final class ModelObjects {
         checkCondition(rename.condition(), bucket.current(rename.key()));
         if (!rename.key().equals(rename.source().key())) {
             ObjectInfo old = from.info();
+            ModelEntry.require(
+                    entry.featureLevel < 13
+                            || old.extras().encryption().isPresent()
+                            || !bucket.documents.containsKey(DocumentKind.ENCRYPTION),
+                    Fault.INVALID_REQUEST,
+                    "not encrypted");
             blobs.count(from.content(), 1);
             add(
                     bucket,

@@ -23,6 +23,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Predicate;
+import org.apache.pekko.stream.Materializer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -87,6 +88,18 @@ public final class CopyVerifier {
     /** Like {@link #verify}, but does not block. */
     public CompletableFuture<Map<ChunkId, Map<NodeId, Verdict>>> start(List<ChunkRecord> chunks) {
         return callAll(chunks, (node, chunk) -> withTimeout(node.verify(chunk.id())));
+    }
+
+    /** Like {@link #verify}, but reads only the checksums and the first block of each copy. */
+    public Map<ChunkId, Map<NodeId, Verdict>> probe(List<ChunkRecord> chunks, Materializer materializer) {
+        return callAll(
+                        chunks,
+                        (node, chunk) -> withTimeout(node.get(chunk.id(), 0, 1)
+                                .thenCompose(copy -> copy.bytes()
+                                        .run(materializer)
+                                        .thenApply(done -> new CopyReceipt(
+                                                copy.chunkLength(), copy.crcs().fold(copy.chunkLength()))))))
+                .join();
     }
 
     /** Like {@link #verify}, but a node without a good copy first tries to restore one from its trash or quarantine. */
