@@ -186,6 +186,12 @@ public sealed interface Query<R> {
     record ListParts(UploadRef upload, int after, int limit) implements Query<PartPage> {}
 
     /**
+     * Opens a part of an open upload as if it were an object. Fails with NO_SUCH_UPLOAD, or with INVALID_PART if the part
+     * has been replaced.
+     */
+    record OpenPart(UploadRef upload, PartInfo part) implements Query<OpenedObject> {}
+
+    /**
      * Lists open uploads, with keys in byte order and the oldest upload of each key first. Fails with NO_SUCH_BUCKET.
      */
     record ListUploads(BucketId bucket, byte[] prefix, byte[] delimiter, UploadsMarker after, int limit)

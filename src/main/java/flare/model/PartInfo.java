@@ -19,4 +19,18 @@ public record PartInfo(
         Objects.requireNonNull(lastModified);
         Objects.requireNonNull(checksum);
     }
+
+    /** Describes the part as an object with the upload's encryption, so that it can be read like one. */
+    public ObjectInfo asObjectOf(UploadInfo upload) {
+        return new ObjectInfo(
+                upload.key(),
+                version,
+                size,
+                etag,
+                lastModified,
+                upload.attributes(),
+                upload.extras(),
+                VersionMark.ONLY,
+                0);
+    }
 }

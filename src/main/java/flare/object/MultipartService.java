@@ -119,7 +119,7 @@ public interface MultipartService {
     record CompleteRequest(
             UploadRef upload,
             List<CompletedPart> parts,
-            Optional<String> checksum,
+            Optional<BodyChecks.Expected> checksum,
             Optional<Checksum.Type> type,
             Optional<Long> size,
             Optional<CustomerKey> customerKey,
@@ -130,7 +130,7 @@ public interface MultipartService {
         public CompleteRequest(
                 UploadRef upload,
                 List<CompletedPart> parts,
-                Optional<String> checksum,
+                Optional<BodyChecks.Expected> checksum,
                 Optional<Checksum.Type> type,
                 Optional<Long> size,
                 Optional<CustomerKey> customerKey,

@@ -4,18 +4,24 @@ import static flare.s3.UsersPort.assertError;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import flare.http.HttpDate;
+import flare.model.ChecksumAlgorithm;
+import flare.object.RunningChecksum;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Base64;
+import java.util.Locale;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Encryption headers, checksums and lifecycle headers of multipart uploads and copies, against a whole server. */
 class MultipartRequestsLiveTest {
@@ -207,6 +213,52 @@ class MultipartRequestsLiveTest {
         assertThat(client.put("/object/k", "x", algorithm, "AES256", "x-forwarded-for", "192.0.2.7")
                         .body())
                 .contains("over HTTPS only", "no X-Forwarded-Proto");
+    }
+
+    private static String[] checksum(ChecksumAlgorithm algorithm, String content) {
+        RunningChecksum running = RunningChecksum.of(algorithm);
+        running.update(ByteBuffer.wrap(SignedClient.bytes(content)));
+        return new String[] {
+            "x-amz-checksum-" + algorithm.name().toLowerCase(Locale.ROOT),
+            Base64.getEncoder().encodeToString(running.finish())
+        };
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"CRC32", "CRC32C", "CRC64NVME", "SHA1", "SHA256"})
+    void verifiesTheChecksumOfAnUploadWithoutAnAlgorithm(ChecksumAlgorithm algorithm) throws IOException {
+        String path = "/object/late-" + algorithm;
+        String upload = create(path, SSE_C);
+        String etag = putPart(upload, SSE_C);
+
+        assertError(complete(upload, etag, and(SSE_C, checksum(algorithm, "other"))), 400, "BadDigest");
+        assertError(complete(upload, etag, checksum(algorithm, CONTENT)), 400, "InvalidRequest");
+        assertThat(client.get(path).status()).isEqualTo(404);
+        ok(complete(upload, etag, and(SSE_C, checksum(algorithm, CONTENT))));
+    }
+
+    @ParameterizedTest
+    @EnumSource(
+            mode = EnumSource.Mode.EXCLUDE,
+            names = {"CRC32", "CRC32C", "CRC64NVME", "SHA1", "SHA256"})
+    void rejectsANewerChecksumThatTheUploadDidNotAnnounce(ChecksumAlgorithm algorithm) throws IOException {
+        String upload = create("/object/unannounced");
+
+        assertError(complete(upload, putPart(upload), checksum(algorithm, CONTENT)), 400, "InvalidRequest");
+    }
+
+    @Test
+    void rejectsPartChecksumsThatItWouldNotVerify() throws Exception {
+        String upload = create("/object/extra", SHA256);
+        String part = "<CompleteMultipartUpload><Part><PartNumber>1</PartNumber><ETag>" + putPart(upload)
+                + "</ETag><ChecksumSHA256>" + sha256(SignedClient.bytes(CONTENT))
+                + "</ChecksumSHA256>%s</Part></CompleteMultipartUpload>";
+
+        for (String name : new String[] {"ChecksumSHA512", "ChecksumBLAKE3"}) {
+            String extra = "<" + name + ">AAAA</" + name + ">";
+            assertError(client.call("POST", upload, part.formatted(extra)), 400, "InvalidRequest");
+        }
+        ok(client.call("POST", upload, part.formatted("<Size>6</Size><ChecksumSHA512/>")));
     }
 
     @Test

@@ -19,6 +19,7 @@ import flare.metadata.rows.RowReader;
 import flare.metadata.rows.RowScan;
 import flare.metadata.rows.SessionIds;
 import flare.metadata.rows.StripeRows;
+import flare.metadata.rows.UploadRows;
 import flare.metadata.rows.VersionRows;
 import flare.metadata.wire.BucketRow;
 import flare.metadata.wire.ChunkRow;
@@ -27,6 +28,7 @@ import flare.metadata.wire.CountersRow;
 import flare.metadata.wire.ExtentsRow;
 import flare.metadata.wire.NodeRow;
 import flare.metadata.wire.ObjectRow;
+import flare.metadata.wire.PartRow;
 import flare.metadata.wire.PositionRow;
 import flare.metadata.wire.SessionRow;
 import flare.metadata.wire.UsageRow;
@@ -42,6 +44,9 @@ import flare.model.NodeState;
 import flare.model.ObjectInfo;
 import flare.model.ObjectKey;
 import flare.model.ObjectPart;
+import flare.model.PartInfo;
+import flare.model.UploadInfo;
+import flare.model.UploadRef;
 import flare.model.VersionId;
 import flare.model.layout.ChunkRecord;
 import java.net.URI;
@@ -69,6 +74,7 @@ public final class StateQueries {
                     Query.StatObject.class,
                     (queries, query) -> queries.object(query.bucket(), query.key(), query.version()))
             .onQuery(Query.OpenObject.class, StateQueries::open)
+            .onQuery(Query.OpenPart.class, StateQueries::openPart)
             .onQuery(Query.ListObjects.class, StateQueries::listObjects)
             .onQuery(Query.ListVersions.class, StateQueries::listVersions)
             .onQuery(Query.ListObjectParts.class, StateQueries::parts)
@@ -170,12 +176,29 @@ public final class StateQueries {
             throw SessionIds.notLive(open.session());
         }
         ObjectInfo info = object(open.bucket(), open.key(), open.version());
+        return opened(info, extents(info), open.part());
+    }
+
+    private Query.OpenedObject openPart(Query.OpenPart open) {
+        UploadRows uploads = new UploadRows(rows);
+        UploadRef upload = open.upload();
+        UploadInfo info = UploadRows.info(upload.id(), upload.key(), uploads.open(upload));
+        PartInfo part = open.part();
+        try (RowScan scan = uploads.parts(upload.id(), part.number() - 1)) {
+            PartRow row = scan.next() ? UploadRows.part(scan) : null;
+            if (row == null || row.getInfo().getVersion() != part.version()) {
+                throw new FlareException(Fault.INVALID_PART, "Part " + part.number() + " has been uploaded again");
+            }
+            return opened(part.asObjectOf(info), row.getExtents(), Optional.empty());
+        }
+    }
+
+    private Query.OpenedObject opened(ObjectInfo info, ExtentsRow extents, Optional<Integer> part) {
         PositionRow position = rows.read(Family.META, Keys.POSITION, PositionRow.parser());
-        ExtentsRow extents = extents(info);
         return new Query.OpenedObject(
                 info,
                 content(extents),
-                open.part().flatMap(number -> Extents.part(extents, number)),
+                part.flatMap(number -> Extents.part(extents, number)),
                 position == null ? 0 : position.getIndex(),
                 MetaRows.disabledKey(rows, info.extras().encryption()));
     }

@@ -99,6 +99,11 @@ public final class ReadPath {
                 object.customerKey());
     }
 
+    /** Opens a part of an upload that is in progress. The part must not be empty. */
+    public CompletionStage<ObjectRead> get(Query.OpenPart part, Optional<CustomerKey> customerKey) {
+        return openWithLease(lease -> environment.metadata().read(part), opened -> Optional.empty(), customerKey);
+    }
+
     /**
      * Passes the stored bytes of a whole blob to {@code consumer}, without decrypting them. The blob stays pinned until the
      * consumer's stage completes. No chunk is opened before the source is run (invariant E11).

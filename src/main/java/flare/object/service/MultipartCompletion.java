@@ -11,6 +11,7 @@ import flare.model.ObjectInfo;
 import flare.model.PartInfo;
 import flare.model.UploadInfo;
 import flare.model.replica.Replica;
+import flare.object.BodyChecks;
 import flare.object.CustomerKey;
 import flare.object.MultipartService.CompleteRequest;
 import flare.object.MultipartService.CompletedPart;
@@ -81,7 +82,8 @@ final class MultipartCompletion {
                 request.replica());
     }
 
-    private List<PartInfo> parts() {
+    /** Returns the stored parts that the request lists. */
+    List<PartInfo> parts() {
         if (request.parts().isEmpty()) {
             throw new FlareException(Fault.INVALID_REQUEST, "You must specify at least one part");
         }
@@ -202,24 +204,32 @@ final class MultipartCompletion {
         return number;
     }
 
-    /**
-     * Verifies the object checksum that the client sent. As in S3, the checksum is ignored if the upload was created
-     * without an algorithm. Verifying it would then require reading all the data, and rejecting it would fail valid
-     * requests. Ignoring it is safe, because each part was verified on upload and is identified here by its ETag.
-     */
+    /** Returns true if the request has a checksum that only {@link UnannouncedChecksum} can verify. */
+    boolean hasUnannouncedChecksum() {
+        return request.checksum().isPresent() && upload.algorithm().isEmpty();
+    }
+
     private void verifyExpected(Optional<Checksum> checksum) {
-        if (request.checksum().isEmpty() || upload.algorithm().isEmpty()) {
+        if (request.checksum().isEmpty() || hasUnannouncedChecksum()) {
             return;
         }
-        String expected = request.checksum().get();
-        boolean same = checksum.map(kept -> kept.value().equals(expected)
-                        || kept.value().equals(expected + "-" + request.parts().size()))
-                .orElse(false);
+        BodyChecks.Expected expected = request.checksum().get();
+        boolean same = checksum.filter(kept -> kept.algorithm() == expected.algorithm())
+                .map(Checksum::value)
+                .filter(kept -> kept.equals(expected.value())
+                        || kept.equals(expected.value() + "-" + request.parts().size()))
+                .isPresent();
         if (!same) {
-            throw new FlareException(
-                    Fault.BAD_DIGEST,
-                    "The checksum you specified (" + expected + ") does not match the object's checksum ("
-                            + checksum.map(Checksum::value).orElse("unknown") + ")");
+            throw wrongChecksum(
+                    expected,
+                    checksum.map(kept -> kept.algorithm() + " " + kept.value()).orElse("unknown"));
         }
+    }
+
+    static FlareException wrongChecksum(BodyChecks.Expected expected, String actual) {
+        return new FlareException(
+                Fault.BAD_DIGEST,
+                "The checksum you specified (" + expected.algorithm() + " " + expected.value()
+                        + ") does not match the object's checksum (" + actual + ")");
     }
 }

@@ -15,6 +15,7 @@ import flare.object.MultipartService;
 import flare.object.common.Failures;
 import flare.object.common.KeyRing;
 import flare.object.common.ObjectEnvironment;
+import flare.object.read.ReadPath;
 import flare.object.write.WritePath;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -30,15 +31,22 @@ final class StreamingMultipartService implements MultipartService {
 
     private final ObjectEnvironment environment;
     private final ServerSideCopy copier;
+    private final UnannouncedChecksum unannounced;
     private final WritePath writes;
     private final KeyRing keys;
     private final long minPartBytes;
 
     StreamingMultipartService(
-            ObjectEnvironment environment, ServerSideCopy copier, WritePath writes, KeyRing keys, long minPartBytes) {
+            ObjectEnvironment environment,
+            ServerSideCopy copier,
+            ReadPath reads,
+            WritePath writes,
+            KeyRing keys,
+            long minPartBytes) {
         this.keys = keys;
         this.environment = environment;
         this.copier = copier;
+        this.unannounced = new UnannouncedChecksum(reads, environment.materializer());
         this.writes = writes;
         this.minPartBytes = minPartBytes;
     }
@@ -104,9 +112,7 @@ final class StreamingMultipartService implements MultipartService {
                     page.upload().extras().encryption().ifPresent(keys::requireDurable);
                     return page;
                 })
-                .thenApply(
-                        page -> new MultipartCompletion(request, page.upload(), page.parts(), minPartBytes).command())
-                .thenCompose(command -> submit(environment.metadata().withCause(request.cause(), command))
+                .thenCompose(page -> commit(request, page)
                         .exceptionallyCompose(
                                 // A part was replaced concurrently. The new part may still match the request, so
                                 // validate again.
@@ -116,6 +122,16 @@ final class StreamingMultipartService implements MultipartService {
                 .exceptionallyCompose(failure -> Failures.is(Fault.NO_SUCH_UPLOAD, failure)
                         ? completed(request.upload())
                         : CompletableFuture.failedFuture(failure));
+    }
+
+    /** Throws if the request does not match the parts. Later failures are reported by the returned stage. */
+    private CompletionStage<ObjectInfo> commit(CompleteRequest request, Query.PartPage page) {
+        MultipartCompletion completion = new MultipartCompletion(request, page.upload(), page.parts(), minPartBytes);
+        Command.CompleteUpload command = completion.command();
+        CompletionStage<Void> verified = completion.hasUnannouncedChecksum()
+                ? Failures.converting(unannounced.verify(request, completion.parts()))
+                : CompletableFuture.completedFuture(null);
+        return verified.thenCompose(done -> submit(environment.metadata().withCause(request.cause(), command)));
     }
 
     private CompletionStage<ObjectInfo> completed(UploadRef upload) {

@@ -208,7 +208,7 @@ public final class StreamingObjectService implements ObjectService {
     }
 
     MultipartService multipart(long minPartBytes) {
-        return new StreamingMultipartService(environment, copier(), writes, keys, minPartBytes);
+        return new StreamingMultipartService(environment, copier(), reads, writes, keys, minPartBytes);
     }
 
     private ServerSideCopy copier() {

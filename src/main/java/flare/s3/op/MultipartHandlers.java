@@ -20,6 +20,7 @@ import flare.model.UploadRef;
 import flare.model.WriteCondition;
 import flare.model.encryption.WrappedKey;
 import flare.model.replica.Replica;
+import flare.object.BodyChecks;
 import flare.object.CustomerKey;
 import flare.object.Encryption;
 import flare.object.EncryptionDefaults;
@@ -180,7 +181,7 @@ public final class MultipartHandlers {
     public CompletionStage<HttpResponse> complete(BucketRef bucket, ObjectKey key, AuthorizedRequest request) {
         Headers headers = request.head().headers();
         Optional<Long> size = headers.first(HeaderList.OBJECT_SIZE).map(MultipartHandlers::parseSize);
-        Optional<String> checksum = ChecksumHeaders.expected(headers);
+        Optional<BodyChecks.Expected> checksum = ChecksumHeaders.expected(headers);
         Optional<Checksum.Type> type = ChecksumHeaders.type(headers);
         Optional<CustomerKey> customerKey = customerKey(request);
         Optional<Replica> replica =

@@ -7,6 +7,7 @@ import flare.model.Fault;
 import flare.model.FlareException;
 import flare.s3.wire.ChecksumHeaders;
 import flare.util.xml.XmlElement;
+import java.util.List;
 import java.util.Optional;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.headers.RawHeader;
@@ -39,13 +40,22 @@ final class UploadChecksums {
         return full ? Checksum.Type.FULL_OBJECT : Checksum.Type.COMPOSITE;
     }
 
+    /** Returns the checksum of a listed part. A part has at most one, so a second checksum could not be verified. */
     static Optional<String> ofPart(XmlElement part) {
-        Optional<String> found = Optional.empty();
-        for (ChecksumAlgorithm algorithm : ChecksumAlgorithm.values()) {
-            found = found.or(() -> part.child("Checksum" + algorithm.name())
-                    .map(value -> value.text().strip()));
+        List<String> values = part.children().stream()
+                .filter(child -> child.name().startsWith("Checksum")
+                        && !child.name().equals("ChecksumType")
+                        && !child.name().equals("ChecksumAlgorithm"))
+                .map(child -> child.text().strip())
+                .filter(value -> !value.isEmpty())
+                .toList();
+        if (values.size() > 1) {
+            throw new FlareException(
+                    Fault.INVALID_REQUEST,
+                    "Part " + part.value("PartNumber") + " has " + values.size()
+                            + " checksums, but only one is allowed");
         }
-        return found;
+        return values.stream().findFirst();
     }
 
     static HttpResponse addHeaders(HttpResponse response, Optional<ChecksumAlgorithm> algorithm, Checksum.Type type) {

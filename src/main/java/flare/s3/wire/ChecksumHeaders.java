@@ -77,12 +77,12 @@ public final class ChecksumHeaders {
     }
 
     /** Returns the checksum that the client expects the completed object to have. */
-    public static Optional<String> expected(Headers headers) {
+    public static Optional<BodyChecks.Expected> expected(Headers headers) {
         List<BodyChecks.Expected> declared = declaredAsSent(headers);
         if (declared.size() > 1) {
             throw multipleChecksums();
         }
-        return declared.stream().map(BodyChecks.Expected::value).findFirst();
+        return declared.stream().findFirst();
     }
 
     public static Optional<Checksum.Type> type(Headers headers) {

@@ -8,6 +8,8 @@ import flare.metadata.StoredContent;
 import flare.model.BucketInfo;
 import flare.model.BucketInfo.DocumentKind;
 import flare.model.ChunkId;
+import flare.model.Fault;
+import flare.model.FlareException;
 import flare.model.NodeId;
 import flare.model.ObjectPart;
 import flare.model.PartInfo;
@@ -93,6 +95,8 @@ final class ModelQueries {
             return new Query.UploadState(
                     upload.completed == null ? Optional.of(upload.info) : Optional.empty(),
                     Optional.ofNullable(upload.completed));
+        } else if (query instanceof Query.OpenPart open) {
+            return openPart(open);
         } else if (query instanceof Query.ListParts list) {
             ModelUploads.Upload upload = state.uploads.open(list.upload());
             List<PartInfo> parts = upload.parts.tailMap(list.after(), false).values().stream()
@@ -340,6 +344,20 @@ final class ModelQueries {
                         .findFirst(),
                 state.entry.index(),
                 state.keys.disabledKey(version.info().extras().encryption()));
+    }
+
+    private Query.OpenedObject openPart(Query.OpenPart open) {
+        ModelUploads.Upload upload = state.uploads.open(open.upload());
+        ModelUploads.Part part = upload.parts.get(open.part().number());
+        if (part == null || part.info().version() != open.part().version()) {
+            throw new FlareException(Fault.INVALID_PART, "replaced");
+        }
+        return new Query.OpenedObject(
+                part.info().asObjectOf(upload.info),
+                content(part.content()),
+                Optional.empty(),
+                state.entry.index(),
+                state.keys.disabledKey(upload.info.extras().encryption()));
     }
 
     private StoredContent content(ModelBucket.Content content) {

@@ -50,6 +50,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.util.ByteString;
@@ -219,7 +220,7 @@ class MultipartRoundTripTest {
             CompleteRequest wrong = new CompleteRequest(
                     upload,
                     parts(one, two),
-                    Optional.of("AAAA"),
+                    Optional.of(new BodyChecks.Expected(algorithm, "AAAA")),
                     Optional.empty(),
                     Optional.empty(),
                     Optional.empty(),
@@ -235,23 +236,34 @@ class MultipartRoundTripTest {
         }
     }
 
-    /** S3 also ignores it, because there is nothing to compare it with. */
     @Test
-    void ignoresObjectChecksumIfUploadHasNoAlgorithm() {
-        byte[] bytes = randomBytes(1, 99);
-        for (String announced : List.of(value(ChecksumAlgorithm.CRC32, bytes), "AAAA")) {
+    void readsThePartsToVerifyAChecksumOfEitherTypeIfTheUploadHasNoAlgorithm() {
+        ChecksumAlgorithm crc = ChecksumAlgorithm.CRC32;
+        List<byte[]> contents = List.of(randomBytes(1, CHUNK_BYTES + 5), randomBytes(2, 77), new byte[0]);
+        ByteArrayOutputStream all = new ByteArrayOutputStream();
+        ByteArrayOutputStream checksums = new ByteArrayOutputStream();
+        for (byte[] content : contents) {
+            all.writeBytes(content);
+            checksums.writeBytes(Base64.getDecoder().decode(value(crc, content)));
+        }
+        String composite = value(crc, checksums.toByteArray());
+        for (String right : List.of(value(crc, all.toByteArray()), composite, composite + "-3")) {
             UploadRef upload = begin(Optional.empty(), Checksum.Type.FULL_OBJECT);
-            PartInfo part = put(upload, 1, bytes, BodyChecks.NONE);
-            ObjectInfo info = await(uploads.complete(new CompleteRequest(
+            PartInfo[] stored = new PartInfo[contents.size()];
+            Arrays.setAll(stored, i -> put(upload, 2 * i + 1, contents.get(i), BodyChecks.NONE));
+            put(upload, 2, randomBytes(3, 9), BodyChecks.NONE);
+            Function<String, CompleteRequest> request = value -> new CompleteRequest(
                     upload,
-                    parts(part),
-                    Optional.of(announced),
+                    parts(stored),
+                    Optional.of(new BodyChecks.Expected(crc, value)),
                     Optional.empty(),
                     Optional.empty(),
                     Optional.empty(),
-                    WriteCondition.NONE)));
-            assertThat(info.size()).isEqualTo(bytes.length);
-            assertThat(info.extras().checksum()).isEmpty();
+                    WriteCondition.NONE);
+
+            assertThat(fault(uploads.complete(request.apply(value(crc, contents.get(0))))))
+                    .isEqualTo(Fault.BAD_DIGEST);
+            assertThat(await(uploads.complete(request.apply(right))).size()).isEqualTo(all.size());
         }
     }
 
