@@ -174,13 +174,15 @@ class ArchitectureTest {
             .dependOnClassesThat(
                     resideInAPackage("org.apache.ratis..").and(resideOutsideOf("..com.google.protobuf..")));
 
-    /** A server that derives neither certificates nor MinIO's keys must not pay for loading this large, signed library. */
+    /** A server that needs no derived certificates, MinIO keys or key shares must not pay for loading this large, signed library. */
     @ArchTest
     static final ArchRule BOUNCY_CASTLE_IS_LOADED_ONLY_ON_DEMAND = noClasses()
             .that()
             .doNotHaveSimpleName("DerivedAuthority")
             .and()
             .doNotHaveSimpleName("Argon2")
+            .and()
+            .doNotHaveSimpleName("Shamir")
             .should()
             .dependOnClassesThat()
             .resideInAPackage("org.bouncycastle..");

@@ -19,8 +19,10 @@ import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -106,7 +108,9 @@ public final class KeyAdministration {
                 state.memoryOnly(),
                 state.file(),
                 state.copies(),
-                state.staticKey().orElse(null));
+                state.staticKey().orElse(null),
+                state.shares().files(),
+                state.shares().losses());
     }
 
     /**
@@ -147,11 +151,30 @@ public final class KeyAdministration {
                 return otherSessions(metadata)
                         .thenCompose(sessions -> CompletableFuture.allOf(sessions.stream()
                                 .map(session -> call(calls, session, STATUS)
-                                        .thenApply(KeyAdministration::staticKeyOf)
+                                        .thenApply(status -> Optional.ofNullable(
+                                                parse(status).staticKey()))
                                         .exceptionally(unreachable -> own)
                                         .thenAccept(other -> requireSame(own, other, session))
                                         .toCompletableFuture())
                                 .toArray(CompletableFuture<?>[]::new)));
+            }
+
+            @Override
+            public CompletionStage<List<Map<String, Integer>>> shareLosses() {
+                return otherSessions(metadata).thenCompose(sessions -> {
+                    // A process that has restarted still has its old session, and must be counted once.
+                    Map<String, CompletableFuture<Map<String, Integer>>> byProcess = new HashMap<>();
+                    sessions.forEach(session -> byProcess.computeIfAbsent(
+                            session.process(),
+                            process -> call(calls, session, STATUS)
+                                    .thenApply(status -> parse(status).shareLosses())
+                                    .exceptionally(unreachable -> Map.of())
+                                    .toCompletableFuture()));
+                    return CompletableFuture.allOf(byProcess.values().toArray(CompletableFuture<?>[]::new))
+                            .thenApply(done -> byProcess.values().stream()
+                                    .map(CompletableFuture::join)
+                                    .toList());
+                });
             }
 
             @Override
@@ -166,9 +189,9 @@ public final class KeyAdministration {
         };
     }
 
-    private static Optional<String> staticKeyOf(byte[] status) {
+    private static EncryptionStatus parse(byte[] status) {
         try {
-            return Optional.ofNullable(Json.read(status, EncryptionStatus.class).staticKey());
+            return Json.read(status, EncryptionStatus.class);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -307,7 +307,7 @@ final class MetadataCommand extends CommandGroup {
             if (!imported.fileKeys().isEmpty()) {
                 out.println("keys      Encrypted objects need the key " + String.join(", ", imported.fileKeys())
                         + ". Copy the encryption-key file that contains it to " + directory
-                        + ", unless it is a static key");
+                        + ", unless it is a static key or the disks still hold it or its shares");
             }
             RecoverCommand.printMissingData(imported, out);
             RecoverCommand.printNextSteps(out);

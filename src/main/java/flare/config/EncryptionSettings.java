@@ -22,6 +22,7 @@ public record EncryptionSettings(
         boolean automatic) {
 
     public static final String FILE = "encryption-key";
+    public static final String SHARE_FILE = FILE + ".share";
 
     public EncryptionSettings {
         if (staticKeyFile

@@ -91,6 +91,9 @@ public final class FeatureLevel {
     /** The level from which restores, forks, renames and imports obey the present rules of their bucket. */
     public static final int DESTINATION_RULES = 13;
 
+    /** The level from which the disks may hold shares in place of the encryption key. */
+    public static final int KEY_SHARES = 13;
+
     /** The remedy for a level that is too low. It names the highest level, so that one command enables every feature. */
     public static final String HOW_TO_RAISE =
             "The level rises automatically some time after all API processes run this version. "

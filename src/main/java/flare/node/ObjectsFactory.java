@@ -36,6 +36,7 @@ final class ObjectsFactory {
     private static final Logger LOG = LoggerFactory.getLogger(ObjectsFactory.class);
     private static final Duration KEYS_LIMIT = Duration.ofSeconds(10);
     private static final Duration KEYS_PERIOD = Duration.ofMinutes(1);
+    private static final Duration PROTECTION_PERIOD = Duration.ofSeconds(5);
     private static final Duration KEY_FILE_PERIOD = Duration.ofSeconds(1);
 
     private final ActorSystem<?> system;
@@ -113,6 +114,13 @@ final class ObjectsFactory {
                         () -> keys.state().exceptionally(unread -> keys.known()),
                         system.dispatchers().lookup(DispatcherSelector.blocking()));
         shutdown.add("encryption keys", checks::cancel);
+        Cancellable reviews = system.scheduler()
+                .scheduleWithFixedDelay(
+                        Duration.ZERO,
+                        PROTECTION_PERIOD,
+                        keys::reviewProtection,
+                        system.dispatchers().lookup(DispatcherSelector.blocking()));
+        shutdown.add("encryption key shares", reviews::cancel);
         Cancellable fileChecks = system.scheduler()
                 .scheduleWithFixedDelay(
                         KEY_FILE_PERIOD,

@@ -3,6 +3,7 @@ package flare.object;
 import flare.model.encryption.MasterKey;
 import flare.model.encryption.NamedKey;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -23,6 +24,7 @@ public interface EncryptionKeys {
      *     unused files from the time before the key was moved.
      * @param copyProblems a reason for each healthy disk whose copy is incomplete or cannot be read
      * @param staticKey the fingerprint of the static key. With such a key, {@code copies} lists every key file.
+     * @param shares the shares of the keys on the disks in {@code flare.disks}
      */
     record State(
             List<MasterKey> keys,
@@ -33,7 +35,8 @@ public interface EncryptionKeys {
             boolean onDataDisk,
             List<String> copies,
             List<String> copyProblems,
-            Optional<String> staticKey) {
+            Optional<String> staticKey,
+            Shares shares) {
         public State {
             keys = List.copyOf(keys);
             missing = List.copyOf(missing);
@@ -41,6 +44,11 @@ public interface EncryptionKeys {
             copies = List.copyOf(copies);
             copyProblems = List.copyOf(copyProblems);
         }
+    }
+
+    /** @param losses for each key, the lowest number of disk failures that leaves too few shares */
+    record Shares(List<String> files, Map<String, Integer> losses) {
+        public static final Shares NONE = new Shares(List.of(), Map.of());
     }
 
     /** Returns the cached state, without reading the file or contacting other processes. */
@@ -54,6 +62,12 @@ public interface EncryptionKeys {
      * fail. This method blocks, and should be called periodically.
      */
     void checkFile();
+
+    /**
+     * Finds out whether shares may take the place of the whole key on the disks. The next {@link #checkFile} applies the
+     * result. This method should be called periodically.
+     */
+    CompletionStage<?> reviewProtection();
 
     /** Writes the keys that are only in memory back to the key file, or throws {@link flare.model.FlareException}. */
     State restoreFile();
@@ -89,6 +103,14 @@ public interface EncryptionKeys {
         /** Fails with CONFLICT if the static key of a reachable process has another fingerprint, or only one side has a key. */
         default CompletionStage<Void> requireSameStaticKey(Optional<String> fingerprint) {
             return CompletableFuture.completedStage(null);
+        }
+
+        /**
+         * Returns, for each other process, the number of disk failures that destroy its shares of each key. The map of
+         * an unreachable process is empty.
+         */
+        default CompletionStage<List<Map<String, Integer>>> shareLosses() {
+            return CompletableFuture.completedStage(List.of());
         }
 
         /** Notifies the other processes of a new key. Completes when all reachable ones have fetched it. */

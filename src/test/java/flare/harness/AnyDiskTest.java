@@ -249,7 +249,8 @@ class AnyDiskTest {
                     .as("%s", status.path("survives"))
                     .isEqualTo(2);
             for (SwappableDisk disk : disks) {
-                assertThat(disk.directory().resolve("encryption-key")).isNotEmptyFile();
+                assertThat(disk.directory().resolve("encryption-key.share")).isNotEmptyFile();
+                assertThat(disk.directory().resolve("encryption-key")).doesNotExist();
                 assertThat(disk.directory().resolve("cluster-secret")).isNotEmptyFile();
             }
         });

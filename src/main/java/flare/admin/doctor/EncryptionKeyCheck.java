@@ -68,7 +68,7 @@ public final class EncryptionKeyCheck implements Check {
                                     .orElse("")
                             + "If the missing key is a static key, restart with it in FLARE_STATIC_KEY or"
                             + " MINIO_KMS_SECRET_KEY. Otherwise, it is in a key file. "
-                            + "Copy the file encryption-key from an API process that has it, or from your backup, to "
+                            + "Copy the file encryption-key from your backup, or from 'flare encryption export-key' on a machine that has it, to "
                             + state.file()));
         }
         if (state.staticKey().isPresent()) {
@@ -82,19 +82,30 @@ public final class EncryptionKeyCheck implements Check {
                     NAME,
                     state.file(),
                     "the key is on the same disk as encrypted chunks, so anyone who takes the disk can decrypt them",
-                    (state.copies().contains(state.file())
-                                    ? "Copy the file to a disk without data, set flare.encryption.key-file to its "
-                                            + "path, restart, and delete the file from every data disk "
-                                    : "Move the file to another disk and set flare.encryption.key-file to its path ")
-                            + "(docs/encryption.md)"));
+                    wayOffTheDisks(state) + " (docs/encryption.md)"));
         }
         return findings.isEmpty()
                 ? List.of(Finding.ok(
                         NAME,
                         state.file(),
-                        "the file can decrypt all master keys. Keep a backup: encrypted objects are lost "
-                                + "without this file"))
+                        state.shares().files().isEmpty()
+                                ? "the file can decrypt all master keys. Keep a backup: encrypted objects are lost "
+                                        + "without this file"
+                                : "each disk holds only a share of the key. Keep a backup from 'flare encryption "
+                                        + "export-key': encrypted objects are lost without the key"))
                 : findings;
+    }
+
+    private static String wayOffTheDisks(State state) {
+        String elsewhere = "write the key to a disk without data with 'flare encryption export-key', set"
+                + " flare.encryption.key-file to its path, restart, and delete the key files from every data disk";
+        if (state.copies().contains(state.file())) {
+            return "Flare replaces the key with shares once the store is at feature level 13 and has enough healthy"
+                    + " disks. Otherwise, " + elsewhere;
+        }
+        return state.shares().files().isEmpty()
+                ? "Move the file to another disk and set flare.encryption.key-file to its path"
+                : "Give each listed directory and flare.data-dir a file system of its own, or " + elsewhere;
     }
 
     private static Finding ofStaticKey(State state, String fingerprint) {

@@ -2,6 +2,7 @@ package flare.admin.json;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,6 +14,8 @@ import org.jspecify.annotations.Nullable;
  * @param file the path of this process's key file
  * @param copies the key files on the disks in {@code flare.disks}; omitted if there are none
  * @param staticKey the fingerprint of this process's static key; omitted if there is none
+ * @param shares the files with key shares on the disks; omitted if there are none
+ * @param shareLosses for each key, the lowest number of disk failures that leaves this process too few shares
  */
 public record EncryptionStatus(
         List<Key> masterKeys,
@@ -20,7 +23,9 @@ public record EncryptionStatus(
         List<String> memoryOnly,
         String file,
         @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> copies,
-        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String staticKey) {
+        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String staticKey,
+        @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> shares,
+        @JsonInclude(JsonInclude.Include.NON_EMPTY) Map<String, Integer> shareLosses) {
 
     /**
      * @param openedBy the fingerprint of the key in the key file that decrypts this master key
@@ -34,5 +39,7 @@ public record EncryptionStatus(
         // An older server does not send this field.
         memoryOnly = memoryOnly == null ? List.of() : List.copyOf(memoryOnly);
         copies = copies == null ? List.of() : List.copyOf(copies);
+        shares = shares == null ? List.of() : List.copyOf(shares);
+        shareLosses = shareLosses == null ? Map.of() : Map.copyOf(shareLosses);
     }
 }

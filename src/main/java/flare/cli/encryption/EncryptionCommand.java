@@ -15,13 +15,14 @@ import picocli.CommandLine.Option;
 
 @Command(
         name = "encryption",
-        subcommands = NamedKeyCommand.class,
+        subcommands = {NamedKeyCommand.class, ExportKeyCommand.class},
         mixinStandardHelpOptions = true,
         description = "Manage the keys for encryption at rest.",
         footerHeading = "%nExamples:%n",
         footer = {
             "  flare encryption status        Show the master keys and the key file",
             "  flare encryption key list      Show the named keys for SSE-KMS",
+            "  flare encryption export-key    Write the key to a file, as a backup",
             "  flare encryption rotate-key    Use a new master key for new objects",
             "  flare encryption restore-key   Restore a lost key file from server memory"
         })
@@ -114,12 +115,19 @@ public final class EncryptionCommand extends CommandGroup {
                             : "Keep the earlier key until you have run 'flare encryption rotate-key --new-file-key'.");
             return;
         }
-        out.println("This server's key file is " + status.file() + ".");
+        if (status.shares().isEmpty()) {
+            out.println("This server's key file is " + status.file() + ".");
+        } else {
+            out.println("Any two of these shares give the key: " + String.join(", ", status.shares()));
+        }
         if (status.copies().contains(status.file())) {
-            out.println("Complete copies on the disks: " + String.join(", ", status.copies()));
+            out.println("Whole keys on the disks: " + String.join(", ", status.copies()));
         } else if (!status.copies().isEmpty()) {
             out.println("Unused key files remain on the disks: " + String.join(", ", status.copies()));
         }
-        out.println("Keep a copy of the key file in a safe place. Without it, encrypted objects are lost.");
+        out.println(
+                status.shares().isEmpty()
+                        ? "Keep a copy of the key file in a safe place. Without it, encrypted objects are lost."
+                        : "Back up the key with 'flare encryption export-key'. Without it, encrypted objects are lost.");
     }
 }

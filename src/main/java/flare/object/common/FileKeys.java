@@ -1,15 +1,21 @@
 package flare.object.common;
 
 import flare.config.EncryptionSettings;
+import flare.metadata.ClusterSettings;
+import flare.metadata.ClusterState;
+import flare.metadata.FeatureLevel;
 import flare.model.Fault;
 import flare.model.FlareException;
 import flare.model.encryption.MasterKey;
+import flare.model.layout.Coding;
 import flare.object.EncryptionKeys.Peers;
+import flare.object.EncryptionKeys.Shares;
 import flare.object.EncryptionKeys.State;
 import flare.object.EncryptionSource;
 import flare.object.StaticKeys;
 import flare.object.crypto.KeyCopies;
 import flare.object.crypto.KeyFile;
+import flare.object.crypto.KeyProtection;
 import flare.object.crypto.KeyStorage;
 import flare.object.crypto.SecretKey256;
 import flare.util.io.DiskCopies;
@@ -22,11 +28,13 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -44,27 +52,59 @@ final class FileKeys {
     private final Optional<StaticKeys> staticKeys;
     private final List<Path> chunks;
     private final Optional<DiskSet> disks;
-    /** The unused key files on the disks. Present only if the key file is configured to be elsewhere. */
-    private final Optional<DiskCopies> unused;
+    /** The unused key files and shares on the disks. Empty unless the key file is configured to be elsewhere. */
+    private final List<DiskCopies> unused;
 
     private final Peers peers;
     /** Fingerprints of the keys in memory. This set can be read even while {@link #file} is blocked on disk I/O. */
     private final Set<String> inMemory = ConcurrentHashMap.newKeySet();
 
     private volatile List<Path> unusedCopies = List.of();
+    private volatile List<Map<String, Integer>> otherMachines = List.of();
     private List<String> lastLogged = List.of();
 
     FileKeys(EncryptionSource source, SecureRandom random) {
         Optional<DiskCopies> copies = source.disks().map(set -> new DiskCopies(set, EncryptionSettings.FILE));
+        Optional<DiskCopies> shares = source.disks().map(set -> new DiskCopies(set, EncryptionSettings.SHARE_FILE));
         boolean elsewhere = source.marker().isPresent();
         this.file = copies.isPresent() && !elsewhere
-                ? new KeyCopies(copies.get(), source.keyFile(), random)
+                ? new KeyCopies(copies.get(), shares.orElseThrow(), source.keyFile(), random)
                 : new KeyFile(source.keyFile(), source.marker(), source.disks(), random);
-        this.unused = copies.filter(present -> elsewhere);
+        this.unused =
+                elsewhere ? Stream.concat(copies.stream(), shares.stream()).toList() : List.of();
         this.staticKeys = source.staticKeys();
         this.disks = source.disks();
         this.chunks = source.chunks();
         this.peers = source.peers();
+    }
+
+    /** Derives from the store's settings how many failures the keys must survive. Does not wait for a disk. */
+    KeyProtection follow(ClusterState cluster) {
+        ClusterSettings settings = cluster.settings();
+        int parity = settings.coding().scheme().map(Coding::parity).orElse(0);
+        KeyProtection next = new KeyProtection(
+                cluster.featureLevel() >= FeatureLevel.KEY_SHARES,
+                Math.max(settings.wantedCopies() - 1, parity),
+                otherMachines);
+        file.setProtection(next);
+        return next;
+    }
+
+    /** Like {@link #follow}, but first asks the other machines for their shares if this one has too few alone. */
+    CompletionStage<?> review(ClusterState cluster) {
+        int disksToSplit = disks.filter(
+                        set -> unused.isEmpty() && !file.contents().stored().isEmpty())
+                .map(set -> set.directories().size())
+                .orElse(0);
+        if (!follow(cluster)
+                .needsOtherMachines(disksToSplit, file.contents().shares().losses())) {
+            otherMachines = List.of();
+            return CompletableFuture.completedStage(cluster);
+        }
+        return peers.shareLosses().thenAccept(others -> {
+            otherMachines = others;
+            follow(cluster);
+        });
     }
 
     /** Returns a key that belongs in the key file, and therefore never a static key. */
@@ -171,7 +211,8 @@ final class FileKeys {
     synchronized void check(List<MasterKey> masterKeys) {
         KeyStorage.Contents contents =
                 file.check(masterKeys.stream().map(MasterKey::fileKey).toList());
-        unused.ifPresent(copies -> unusedCopies = existing(copies));
+        unusedCopies =
+                unused.stream().flatMap(copies -> existing(copies).stream()).toList();
         List<String> memoryOnly = memoryOnly(masterKeys);
         if (memoryOnly.equals(lastLogged)) {
             return;
@@ -214,9 +255,13 @@ final class FileKeys {
 
     State state(List<MasterKey> masterKeys) {
         KeyStorage.Contents contents = file.contents();
-        Set<Path> copies = new LinkedHashSet<>(unused.isPresent() ? unusedCopies : contents.copies());
+        Set<Path> copies = new LinkedHashSet<>(unused.isEmpty() ? contents.copies() : unusedCopies);
         if (staticKeys.isPresent() && !contents.stored().isEmpty()) {
-            copies.add(file.path());
+            copies.addAll(contents.shares().files());
+            contents.shares().wholeKey().ifPresent(copies::add);
+            if (contents.shares().files().isEmpty()) {
+                copies.add(file.path());
+            }
         }
         return new State(
                 masterKeys,
@@ -224,10 +269,13 @@ final class FileKeys {
                 memoryOnly(masterKeys),
                 contents.copies().stream().findFirst().orElseGet(file::path).toString(),
                 contents.problem(),
-                !contents.copies().isEmpty() || isFileOnDataDisk(),
+                !contents.copies().isEmpty() || contents.shares().onOneVolume() || isFileOnDataDisk(),
                 copies.stream().map(Path::toString).toList(),
                 contents.copyProblems(),
-                staticKeys.map(StaticKeys::fingerprint));
+                staticKeys.map(StaticKeys::fingerprint),
+                new Shares(
+                        contents.shares().files().stream().map(Path::toString).toList(),
+                        contents.shares().losses()));
     }
 
     /** Does not access a disk in {@code flare.disks}, because the disk may hang. */
@@ -235,7 +283,7 @@ final class FileKeys {
         if (disks.isEmpty()) {
             return chunks.stream().anyMatch(directory -> isOnSameDisk(directory, file.path()));
         }
-        String volume = unused.isPresent() ? Volume.of(file.path()) : "";
+        String volume = unused.isEmpty() ? "" : Volume.of(file.path());
         return !volume.isEmpty()
                 && disks.get().healthy().stream().anyMatch(disk -> disk.volume().equals(volume));
     }

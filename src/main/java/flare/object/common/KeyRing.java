@@ -207,7 +207,10 @@ public final class KeyRing implements EncryptionKeys {
     }
 
     private CompletionStage<KeySnapshot> refresh() {
-        return metadata.read(new Query.GetMasterKeys()).thenCompose(this::unwrapMasterKeys);
+        return metadata.read(new Query.GetCluster())
+                .thenAccept(cluster -> cluster.ifPresent(fileKeys::follow))
+                .thenCompose(followed -> metadata.read(new Query.GetMasterKeys()))
+                .thenCompose(this::unwrapMasterKeys);
     }
 
     private CompletionStage<KeySnapshot> addMasterKey(Query.MasterKeys known, boolean acceptConcurrent) {
@@ -299,6 +302,13 @@ public final class KeyRing implements EncryptionKeys {
         if (!keys.isEmpty()) {
             fileKeys.check(keys);
         }
+    }
+
+    @Override
+    public CompletionStage<?> reviewProtection() {
+        return ring.known().keys().isEmpty()
+                ? CompletableFuture.completedStage(true)
+                : metadata.read(new Query.GetCluster()).thenCompose(cluster -> fileKeys.review(cluster.orElseThrow()));
     }
 
     private State checkState(KeySnapshot found) {

@@ -2,7 +2,6 @@ package flare.object.crypto;
 
 import flare.util.io.DiskCopies;
 import flare.util.io.DiskSet.Disk;
-import flare.util.io.IoReason;
 import flare.util.io.SecretFile;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -10,6 +9,8 @@ import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -19,15 +20,17 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps a key file on every healthy disk (docs/development/decisions/0058-key-files-are-on-every-disk.md).
+ * Keeps the file keys on every healthy disk: as shares if {@link KeyProtection} allows that, and otherwise whole
+ * (decisions 0058 and 0106).
  *
- * <p>A key is copied to the other disks if a master key requires it, or if most copies contain it. No key is ever
- * removed from a copy. The metadata, not the order of a file, determines the key for new master keys, so a disk that
- * returns with an old file cannot bring a replaced key back into use.
+ * <p>A key is copied to the other disks if a master key requires it, or if most disks have it. A key is removed from a
+ * disk's key file only after its shares have been read back. The metadata, not the order of a file, determines the key
+ * for new master keys, so a disk that returns with an old file cannot bring a replaced key back into use.
  */
 public final class KeyCopies implements KeyStorage {
 
@@ -35,28 +38,35 @@ public final class KeyCopies implements KeyStorage {
     private static final String DAMAGED = ".damaged-";
 
     private final DiskCopies copies;
-    private final Path original;
+    private final DiskCopies shareFiles;
+    private final DataDirectoryKey original;
     private final SecureRandom random;
     private final Map<String, SecretKey256> known = new ConcurrentHashMap<>();
-    private Optional<KeyText> originalText = Optional.empty();
+    /** For each key whose shares do not suffice, the value of {@link System#nanoTime} when that was first seen. */
+    private final Map<String, Long> insufficientSince = new HashMap<>();
     /** The fingerprints in the original file, once that file is known to belong to this store. */
     private List<String> adopted = List.of();
 
     private List<String> required = List.of();
+    /** Nothing is written until this is known, because a whole key must not reach a disk that has a share. */
+    private volatile Optional<KeyProtection> protection = Optional.empty();
+
     private volatile Contents contents = new Contents(Set.of(), Optional.empty());
 
-    /** The copies as they were read, updated by each successful write. */
-    private record Found(Map<Disk, KeyText> texts, Map<Disk, byte[]> damaged, Map<Disk, String> failures) {}
+    /** The files as they were read. */
+    private record Found(
+            Map<Disk, KeyText> texts, Map<Disk, byte[]> damaged, DiskShares shares, Map<Disk, String> failures) {}
 
     /**
      * Creates an instance without accessing a disk.
      *
-     * @param original the key file from the time before {@code flare.disks} was set. It is only read, and is ignored
-     *     unless the metadata refers to one of its keys.
+     * @param original the key file in the data directory. Its keys are ignored unless the metadata refers to one of
+     *     them. It receives the whole keys while the disks hold shares.
      */
-    public KeyCopies(DiskCopies copies, Path original, SecureRandom random) {
+    public KeyCopies(DiskCopies copies, DiskCopies shareFiles, Path original, SecureRandom random) {
         this.copies = copies;
-        this.original = original.toAbsolutePath();
+        this.shareFiles = shareFiles;
+        this.original = new DataDirectoryKey(copies, original);
         this.random = random;
     }
 
@@ -64,13 +74,22 @@ public final class KeyCopies implements KeyStorage {
     public Path path() {
         return contents.copies().stream()
                 .findFirst()
+                .or(contents.shares()::wholeKey)
                 .or(() -> copies.disks().healthy().stream().findFirst().map(copies::path))
-                .orElseGet(() -> copies.disks().directories().get(0).resolve(original.getFileName()));
+                .orElseGet(() -> copies.disks()
+                        .directories()
+                        .get(0)
+                        .resolve(original.path().getFileName()));
     }
 
     @Override
     public Contents contents() {
         return contents;
+    }
+
+    @Override
+    public void setProtection(KeyProtection protection) {
+        this.protection = Optional.of(protection);
     }
 
     @Override
@@ -87,6 +106,7 @@ public final class KeyCopies implements KeyStorage {
     public Optional<SecretKey256> find(String fingerprint) {
         if (!known.containsKey(fingerprint)) {
             synchronized (this) {
+                original.forget();
                 adoptOriginalIfItHas(List.of(fingerprint));
                 check(List.of());
             }
@@ -106,11 +126,11 @@ public final class KeyCopies implements KeyStorage {
     }
 
     private SecretKey256 createKey() {
-        if (!originalKeys().isEmpty()) {
+        if (!original.keys().isEmpty()) {
             LOG.warn(
                     "Creating a new encryption key on the disks. The keys in {} are not used, because this store has"
-                            + " never used any of them. Back up the new key file (docs/encryption.md).",
-                    original);
+                            + " never used any of them. Back up the new key (docs/encryption.md).",
+                    original.path());
         }
         return SecretKey256.random(random);
     }
@@ -140,7 +160,13 @@ public final class KeyCopies implements KeyStorage {
 
     private Found read() {
         DiskCopies.Copies read = copies.read();
-        Found found = new Found(new LinkedHashMap<>(), new LinkedHashMap<>(), new LinkedHashMap<>(read.failures()));
+        Found found = new Found(
+                new LinkedHashMap<>(),
+                new LinkedHashMap<>(),
+                DiskShares.read(shareFiles),
+                new LinkedHashMap<>(read.failures()));
+        known.putAll(found.shares().keys());
+        found.shares().failures().forEach(found.failures()::putIfAbsent);
         read.files().forEach((disk, file) -> {
             KeyText text =
                     file.map(content -> parse(content, copies.path(disk))).orElse(KeyText.EMPTY);
@@ -158,30 +184,10 @@ public final class KeyCopies implements KeyStorage {
      * belongs to this store.
      */
     private void adoptOriginalIfItHas(List<String> fingerprints) {
-        Map<String, SecretKey256> keys = originalKeys();
+        Map<String, SecretKey256> keys = original.keys();
         if (fingerprints.stream().anyMatch(keys::containsKey)) {
             known.putAll(keys);
             adopted = List.copyOf(keys.keySet());
-        }
-    }
-
-    private Map<String, SecretKey256> originalKeys() {
-        if (originalText.isEmpty()) {
-            originalText = Optional.of(readOriginal());
-        }
-        return originalText.get().keys();
-    }
-
-    private KeyText readOriginal() {
-        try {
-            KeyText text = copies.readOther(original)
-                    .map(content -> parse(content, original))
-                    .orElse(KeyText.EMPTY);
-            text.damage().ifPresent(damage -> LOG.warn("Ignoring a part of the previous key file: {}", damage));
-            return text;
-        } catch (IOException e) {
-            LOG.info("Using only the encryption keys on the disks, because of this error: {}", IoReason.of(e));
-            return KeyText.EMPTY;
         }
     }
 
@@ -191,8 +197,9 @@ public final class KeyCopies implements KeyStorage {
 
     /** Returns the fingerprints of the keys that belong on every disk. The last one wraps new master keys. */
     private Set<String> wanted(Found found) {
-        List<Set<String>> files = found.texts().values().stream()
-                .map(text -> text.keys().keySet())
+        List<Set<String>> files = Stream.concat(found.texts().keySet().stream(), found.shares().holders().stream())
+                .distinct()
+                .map(disk -> knownKeysOn(disk, found))
                 .filter(keys -> !keys.isEmpty())
                 .sorted(Comparator.comparingInt(keys -> -keys.size()))
                 .toList();
@@ -209,44 +216,91 @@ public final class KeyCopies implements KeyStorage {
         return wanted;
     }
 
+    private Set<String> knownKeysOn(Disk disk, Found found) {
+        Set<String> keys = new LinkedHashSet<>(found.shares().fingerprintsOn(disk));
+        keys.addAll(found.texts().getOrDefault(disk, KeyText.EMPTY).keys().keySet());
+        keys.retainAll(known.keySet());
+        return keys;
+    }
+
     private static void moveToEnd(Set<String> keys, String key) {
         keys.remove(key);
         keys.add(key);
     }
 
-    /** Adds the wanted keys to each copy that lacks one of them, and replaces damaged copies. */
+    /** Stores the wanted keys on each disk, and removes the whole keys that shares have replaced. */
     private Contents spread(Found found, Set<String> wanted) {
-        if (wanted.isEmpty()) {
-            return publish(
-                    storedIn(found), List.of(), List.copyOf(found.failures().values()));
+        if (wanted.isEmpty() || protection.isEmpty()) {
+            return publish(found, found.shares());
         }
+        KeyProtection rule = protection.get();
+        boolean splits = rule.isWorthSplitting(copies.disks().directories().size())
+                || (rule.allowsShares() && !found.shares().holders().isEmpty());
+        DiskShares shares = found.shares();
+        if (splits) {
+            original.add(keys(wanted));
+            shares = shares.complete(keys(wanted));
+            shares.failures().forEach(found.failures()::putIfAbsent);
+        }
+        Map<String, Integer> losses = shares.losses();
+        Set<String> whole = new LinkedHashSet<>();
+        Set<String> replaced = new HashSet<>();
+        for (String key : wanted) {
+            if (rule.sharesSuffice(key, losses.getOrDefault(key, 0))) {
+                insufficientSince.remove(key);
+                replaced.add(key);
+            } else if (!mayWaitForDisks(key, found) || !splits) {
+                whole.add(key);
+            }
+        }
+        updateKeyFiles(found, whole, replaced);
+        return publish(found, shares);
+    }
+
+    /** A disk or machine that is briefly away must not put the whole key back on the disks. */
+    private boolean mayWaitForDisks(String key, Found found) {
+        long waitedNanos = System.nanoTime() - insufficientSince.computeIfAbsent(key, first -> System.nanoTime());
+        boolean isOnlySplit = found.shares().contains(key)
+                && (found.shares().keys().containsKey(key) || original.keys().containsKey(key))
+                && !wholeKeysIn(found).contains(key);
+        return isOnlySplit && waitedNanos < copies.disks().gracePeriod().toNanos();
+    }
+
+    /** Brings each key file up to date, replaces damaged ones, and records the new contents in {@code found}. */
+    private void updateKeyFiles(Found found, Set<String> whole, Set<String> replaced) {
         // A damaged line may be the last trace of a key, so the file is replaced only after it has been saved.
         found.damaged()
                 .forEach((disk, bytes) ->
                         found.failures().putAll(copies.write(damagedSuffix(bytes), Map.of(disk, bytes))));
-        Map<Disk, byte[]> updates = new LinkedHashMap<>();
+        Map<Disk, Map<String, SecretKey256>> changed = new LinkedHashMap<>();
         found.texts().forEach((disk, text) -> {
-            boolean complete = text.damage().isEmpty() && text.keys().keySet().containsAll(wanted);
+            Set<String> all = new LinkedHashSet<>(text.keys().keySet());
+            all.removeAll(replaced);
+            whole.forEach(key -> moveToEnd(all, key));
+            boolean complete = text.damage().isEmpty() && text.keys().keySet().equals(all);
             if (!complete && !found.failures().containsKey(disk)) {
-                Set<String> all = new LinkedHashSet<>(text.keys().keySet());
-                wanted.forEach(key -> moveToEnd(all, key));
-                updates.put(disk, KeyText.format(keys(all)));
+                Map<String, SecretKey256> after = new LinkedHashMap<>();
+                keys(all).forEach(key -> after.put(key.fingerprint(), key));
+                changed.put(disk, after);
+            }
+        });
+        Map<Disk, byte[]> updates = new LinkedHashMap<>();
+        List<Disk> emptied = new ArrayList<>();
+        changed.forEach((disk, after) -> {
+            if (after.isEmpty()) {
+                emptied.add(disk);
+            } else {
+                updates.put(disk, KeyText.format(after.values()));
             }
         });
         found.failures().putAll(copies.write(updates));
-
-        Set<String> stored = storedIn(found);
-        List<Path> complete = new ArrayList<>();
-        found.texts().forEach((disk, text) -> {
+        found.failures().putAll(copies.delete(emptied));
+        changed.forEach((disk, after) -> {
             if (!found.failures().containsKey(disk)) {
-                stored.addAll(wanted);
-                complete.add(copies.path(disk));
-                if (updates.containsKey(disk)) {
-                    logUpdate(copies.path(disk), text);
-                }
+                KeyText before = found.texts().put(disk, new KeyText(after, Optional.empty()));
+                logUpdate(copies.path(disk), Objects.requireNonNull(before), after.isEmpty());
             }
         });
-        return publish(stored, complete, List.copyOf(found.failures().values()));
     }
 
     /** Derives the suffix from the content, so that a retry reuses the saved file and other damage does not. */
@@ -254,7 +308,7 @@ public final class KeyCopies implements KeyStorage {
         return DAMAGED + UUID.nameUUIDFromBytes(content).toString().substring(0, 8);
     }
 
-    private static Set<String> storedIn(Found found) {
+    private static Set<String> wholeKeysIn(Found found) {
         Set<String> stored = new LinkedHashSet<>();
         found.texts().values().forEach(text -> stored.addAll(text.keys().keySet()));
         return stored;
@@ -266,20 +320,49 @@ public final class KeyCopies implements KeyStorage {
                 .toList();
     }
 
-    private static void logUpdate(Path file, KeyText before) {
-        before.damage()
-                .ifPresentOrElse(
-                        damage -> LOG.warn(
-                                "Replaced a damaged key file and saved it as {}{}*: {}", file, DAMAGED, damage),
-                        () -> LOG.info("Stored the encryption keys in {}", file));
+    private static void logUpdate(Path file, KeyText before, boolean deleted) {
+        if (before.damage().isPresent()) {
+            LOG.warn(
+                    "Replaced a damaged key file and saved it as {}{}*: {}",
+                    file,
+                    DAMAGED,
+                    before.damage().get());
+        } else if (deleted) {
+            LOG.info("Replaced {} with a share of the key", file);
+        } else {
+            LOG.info("Stored the encryption keys in {}", file);
+        }
     }
 
-    private Contents publish(Set<String> stored, List<Path> complete, List<String> problems) {
+    private Contents publish(Found found, DiskShares shares) {
+        List<String> problems = List.copyOf(found.failures().values());
         problems.stream()
                 .filter(problem -> !contents.copyProblems().contains(problem))
                 .forEach(problem -> LOG.warn("Cannot keep a copy of the encryption key file: {}", problem));
-        Optional<String> problem = stored.isEmpty() ? problems.stream().findFirst() : Optional.empty();
-        contents = new Contents(Set.copyOf(stored), problem, List.copyOf(complete), problems);
+        Set<String> stored = wholeKeysIn(found);
+        stored.addAll(shares.keys().keySet());
+        // A key in the data directory counts only together with a share, because that directory may be temporary.
+        List<String> inDataDirectory =
+                original.keys().keySet().stream().filter(shares::contains).toList();
+        stored.addAll(inDataDirectory);
+        List<Path> keyFiles = found.texts().entrySet().stream()
+                .filter(file ->
+                        !file.getValue().keys().isEmpty() && !found.failures().containsKey(file.getKey()))
+                .map(file -> copies.path(file.getKey()))
+                .toList();
+        List<Disk> holders = shares.holders();
+        boolean onOneVolume = holders.stream().map(Disk::volume).distinct().count() < holders.size()
+                || (!inDataDirectory.isEmpty() && original.isOnVolumeOf(holders));
+        contents = new Contents(
+                Set.copyOf(stored),
+                stored.isEmpty() ? problems.stream().findFirst() : Optional.empty(),
+                keyFiles,
+                problems,
+                new Shares(
+                        shares.paths(),
+                        shares.losses(),
+                        Optional.of(original.path()).filter(file -> !inDataDirectory.isEmpty()),
+                        onOneVolume));
         return contents;
     }
 }

@@ -3,6 +3,7 @@ package flare.object.crypto;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
@@ -16,13 +17,30 @@ public interface KeyStorage {
      * @param problem the reason why no key can be read, or empty if keys are readable or were never created
      * @param copies the key files on the disks in {@code flare.disks}
      * @param copyProblems a reason for each healthy disk whose copy is incomplete or cannot be read
+     * @param shares the shares on the disks in {@code flare.disks}
      */
-    record Contents(Set<String> stored, Optional<String> problem, List<Path> copies, List<String> copyProblems) {
+    record Contents(
+            Set<String> stored, Optional<String> problem, List<Path> copies, List<String> copyProblems, Shares shares) {
 
         Contents(Set<String> stored, Optional<String> problem) {
-            this(stored, problem, List.of(), List.of());
+            this(stored, problem, List.of(), List.of(), Shares.NONE);
         }
     }
+
+    /**
+     * The key shares of this process.
+     *
+     * @param losses for each key, the lowest number of disk failures that leaves too few shares
+     * @param wholeKey the file in the data directory, if it contains the keys
+     * @param onOneVolume true if one of the disks' volumes also holds a second share or the whole key
+     */
+    record Shares(List<Path> files, Map<String, Integer> losses, Optional<Path> wholeKey, boolean onOneVolume) {
+
+        static final Shares NONE = new Shares(List.of(), Map.of(), Optional.empty(), false);
+    }
+
+    /** Sets the rule for the next checks, without waiting for a disk. */
+    default void setProtection(KeyProtection protection) {}
 
     /** Returns the file that an operator should back up or restore. */
     Path path();

@@ -100,6 +100,11 @@ public final class SecretKey256 {
         return expand("flare tag v1", digest);
     }
 
+    /** Returns the pseudorandom coefficient of the polynomial that splits this key into shares. */
+    byte[] shareCoefficient() {
+        return expand("flare share v1", new byte[0]);
+    }
+
     private SecretKeySpec wrapping() {
         SecretKeySpec subkey = wrapping;
         if (subkey == null) {

@@ -81,6 +81,7 @@ public final class DiskCopies {
     private final Duration limit;
     private final ExecutorService threads = Executors.newCachedThreadPool(DaemonThreads.named("flare-disk-copies"));
     private final Map<Disk, Future<?>> overdue = new HashMap<>();
+    private final Map<Path, Future<?>> others = new HashMap<>();
     private final Map<Disk, String> reported = new HashMap<>();
 
     public DiskCopies(DiskSet disks, String name) {
@@ -120,9 +121,52 @@ public final class DiskCopies {
         return new Copies(files, failures);
     }
 
+    /** Reads the copies on the disks that are out of service, as far as that is possible. */
+    public synchronized Map<Disk, Optional<Content>> readFailed() {
+        return onEach(disks.readOnly(), disk -> read(path(disk)), new HashMap<>());
+    }
+
     /** Reads a file that is not one of the copies, with the same time limit. Returns empty if it does not exist. */
     public Optional<Content> readOther(Path file) throws IOException {
-        return await(threads.submit(() -> read(file)), file, System.nanoTime() + limit.toNanos());
+        return onOther(file, () -> read(file));
+    }
+
+    /** Durably replaces a file that is not one of the copies, with the same time limit. */
+    public void writeOther(Path file, byte[] content) throws IOException {
+        onOther(file, () -> {
+            DurableFiles.replacePrivate(file, content);
+            return true;
+        });
+    }
+
+    /** Accesses a file that is not one of the copies, with the same time limit. Fails at once while the file hangs. */
+    public synchronized <T> T onOther(Path file, Callable<T> access) throws IOException {
+        others.values().removeIf(Future::isDone);
+        if (others.containsKey(file)) {
+            throw new IOException(timeoutMessage(file));
+        }
+        Future<T> result = threads.submit(access);
+        others.put(file, result);
+        try {
+            return await(result, file, System.nanoTime() + limit.toNanos());
+        } finally {
+            others.values().removeIf(Future::isDone);
+        }
+    }
+
+    /** Deletes the copies on the given disks durably, and returns the reason for each disk on which that failed. */
+    public synchronized Map<Disk, String> delete(List<Disk> targets) {
+        Map<Disk, String> failures = new LinkedHashMap<>();
+        onEach(
+                targets,
+                disk -> {
+                    requireAvailable(disk);
+                    Files.deleteIfExists(path(disk));
+                    DurableFiles.sync(disk.directory());
+                    return true;
+                },
+                failures);
+        return failures;
     }
 
     /** Replaces the copies on the given disks durably, and returns the reason for each disk on which that failed. */
@@ -137,16 +181,20 @@ public final class DiskCopies {
         onEach(
                 List.copyOf(contents.keySet()),
                 disk -> {
-                    // A disk may have been unmounted since its last check. Its mount point must stay empty.
-                    if (!disks.isMounted(disk) || !disks.healthy().contains(disk)) {
-                        throw new IOException("the disk " + disk.directory() + " is not available");
-                    }
+                    requireAvailable(disk);
                     DurableFiles.replacePrivate(
                             disk.directory().resolve(name + suffix), snapshot.getOrDefault(disk, new byte[0]));
                     return true;
                 },
                 failures);
         return failures;
+    }
+
+    /** A disk may have been unmounted since its last check. Its mount point must stay empty. */
+    private void requireAvailable(Disk disk) throws IOException {
+        if (!disks.isMounted(disk) || !disks.healthy().contains(disk)) {
+            throw new IOException("the disk " + disk.directory() + " is not available");
+        }
     }
 
     private static Optional<Content> read(Path file) throws IOException {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import flare.model.encryption.MasterKey;
 import flare.model.encryption.WrappedKey;
+import flare.object.EncryptionKeys.Shares;
 import flare.object.EncryptionKeys.State;
 import java.time.Instant;
 import java.util.List;
@@ -27,7 +28,8 @@ class EncryptionKeyCheckTest {
                         false,
                         unused,
                         List.of(),
-                        Optional.empty())))
+                        Optional.empty(),
+                        Shares.NONE)))
                 .singleElement()
                 .satisfies(finding -> assertThat(finding.wayOut()).contains("delete these files"));
         assertThat(EncryptionKeyCheck.of(new State(
@@ -39,7 +41,8 @@ class EncryptionKeyCheckTest {
                         false,
                         unused,
                         List.of(),
-                        Optional.empty())))
+                        Optional.empty(),
+                        Shares.NONE)))
                 .last()
                 .satisfies(finding -> assertThat(finding.wayOut()).startsWith("Keep these files"));
     }
@@ -55,11 +58,12 @@ class EncryptionKeyCheckTest {
                 true,
                 List.of("/d1/k"),
                 List.of("/d2/k: error"),
-                Optional.empty());
+                Optional.empty(),
+                Shares.NONE);
         assertThat(EncryptionKeyCheck.of(state))
                 .satisfiesExactly(
                         unusable -> assertThat(unusable.value()).contains("/d2/k: error"),
-                        stolen -> assertThat(stolen.wayOut()).contains("delete the file from every data disk"));
+                        stolen -> assertThat(stolen.wayOut()).contains("shares", "export-key"));
     }
 
     @Test
@@ -73,7 +77,8 @@ class EncryptionKeyCheckTest {
                         true,
                         List.of(),
                         List.of(),
-                        Optional.empty())))
+                        Optional.empty(),
+                        Shares.NONE)))
                 .isEmpty();
     }
 
@@ -88,7 +93,8 @@ class EncryptionKeyCheckTest {
                         false,
                         List.of(),
                         List.of(),
-                        Optional.empty())))
+                        Optional.empty(),
+                        Shares.NONE)))
                 .singleElement()
                 .satisfies(finding -> {
                     assertThat(finding.severity()).isEqualTo(Severity.OK);
@@ -107,7 +113,8 @@ class EncryptionKeyCheckTest {
                         true,
                         List.of(),
                         List.of(),
-                        Optional.empty())))
+                        Optional.empty(),
+                        Shares.NONE)))
                 .extracting(Finding::severity)
                 .containsExactly(Severity.FAIL, Severity.WARN);
     }
@@ -123,7 +130,8 @@ class EncryptionKeyCheckTest {
                 false,
                 List.of(),
                 List.of(),
-                Optional.empty());
+                Optional.empty(),
+                Shares.NONE);
 
         assertThat(EncryptionKeyCheck.of(state)).singleElement().satisfies(finding -> {
             assertThat(finding.severity()).isEqualTo(Severity.FAIL);

@@ -37,11 +37,17 @@ final class FixedKeys implements EncryptionKeys {
                 false,
                 List.of(),
                 List.of(),
-                Optional.empty());
+                Optional.empty(),
+                Shares.NONE);
     }
 
     @Override
     public void checkFile() {}
+
+    @Override
+    public CompletionStage<?> reviewProtection() {
+        return state();
+    }
 
     @Override
     public State restoreFile() {

@@ -26,13 +26,16 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The encryption key with {@code flare.disks}. Each new {@link KeyRing} stands for a restart. */
+/**
+ * Whole copies of the encryption key on the disks, as needed when every disk has a copy of the data. Each new
+ * {@link KeyRing} stands for a restart.
+ */
 class KeysOnDisksTest {
 
     private static final int DISKS = 4;
 
     private final Metadata metadata =
-            new InMemoryMetadata(new ClusterSettings(1, 1 << 20, "round-robin"), System::currentTimeMillis);
+            new InMemoryMetadata(new ClusterSettings(DISKS, 1 << 20, "round-robin"), System::currentTimeMillis);
 
     @TempDir
     Path root;
