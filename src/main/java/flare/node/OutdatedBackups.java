@@ -61,10 +61,7 @@ final class OutdatedBackups {
         long startNanos = System.nanoTime();
         boolean succeeded;
         try {
-            // Restored metadata must not push out the backups before an operator has checked it.
-            succeeded = metadata.readLocal(new Query.GetWorker(WorkerCursor.RECLAIM))
-                            .paused()
-                    || (coverRecode() && coverMoves());
+            succeeded = coverRecode() && coverMoves();
         } catch (RuntimeException e) {
             LOG.debug("Cannot check whether the newest backup is outdated", e);
             succeeded = false;
@@ -123,6 +120,10 @@ final class OutdatedBackups {
     }
 
     private boolean backUp() {
+        // Restored metadata must not push out the backups before an operator has checked it.
+        if (metadata.readLocal(new Query.GetWorker(WorkerCursor.RECLAIM)).paused()) {
+            return false;
+        }
         schedule.runNow();
         return schedule.state().problem().isEmpty();
     }

@@ -23,6 +23,11 @@ public record StoppedStore(Path root, StoreIdentity identity) {
                 : Optional.empty();
     }
 
+    /** Returns the file that keeps a server from opening the former node in this directory after its removal. */
+    public static Path removalMarker(Path root) {
+        return Path.of(root + ".removed");
+    }
+
     /** Reports each chunk that has a copy here, including copies that repair can still recover from the trash. */
     public void forEachChunk(Consumer<ChunkId> action) throws IOException {
         Disk disk = new LocalDisk();

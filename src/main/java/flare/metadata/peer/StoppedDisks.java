@@ -1,5 +1,6 @@
 package flare.metadata.peer;
 
+import flare.data.store.StoppedStore;
 import flare.metadata.FsckRepair;
 import flare.metadata.files.FoundPeer;
 import flare.metadata.files.MetaDirectory;
@@ -164,6 +165,10 @@ public final class StoppedDisks implements Closeable {
                 }
             }
             imported = MetadataImport.run(backup, unpublished, nodes, peer, repair);
+            // The backup may predate the removal of a node. Repair looks for its chunks elsewhere only if it responds.
+            for (Path node : nodes.subList(disks.size(), nodes.size())) {
+                Files.deleteIfExists(StoppedStore.removalMarker(node));
+            }
         } catch (IOException | RuntimeException e) {
             DurableFiles.deleteTree(unpublished);
             throw e;

@@ -125,10 +125,14 @@ final class CopyQueries {
     }
 
     private List<BlobId> findDead(Query.FindDeadBlobs find) {
-        return dead(find.limit(), id -> {
-            BlobRow blob = rows.read(Family.BLOB, Keys.blob(id), BlobRow.parser());
-            return (blob != null && blob.hasSuccessor()) == find.replaced();
-        });
+        return dead(find.limit(), blob -> isReplaced(blob) == find.replaced());
+    }
+
+    /** Returns true for a dead blob that recoding has replaced, and that reclaim has not begun to free. */
+    private boolean isReplaced(BlobId id) {
+        byte[] key = Keys.blob(id);
+        BlobRow blob = rows.get(Family.DEAD, key) == null ? null : rows.read(Family.BLOB, key, BlobRow.parser());
+        return blob != null && blob.hasSuccessor();
     }
 
     private List<BlobId> dead(int limit, Predicate<BlobId> filter) {
@@ -237,6 +241,10 @@ final class CopyQueries {
         for (ChunkId chunk : explain.chunks()) {
             Optional<SessionRow> session = sessions.computeIfAbsent(chunk.blob().session(), this::session);
             CopyStatus status = CopyRecords.status(rows, session.orElse(null), explain.node(), chunk);
+            if (status == CopyStatus.LOCATED && isReplaced(chunk.blob())) {
+                // A backup records such copies, which are deleted right after it. Their absence is not a loss.
+                status = CopyStatus.FREED;
+            }
             statuses.add(status == CopyStatus.ORPHAN && isReferenced(chunk) ? CopyStatus.UNLOCATED : status);
         }
         return statuses;

@@ -1,6 +1,7 @@
 package flare.node.disks;
 
 import flare.StartFailedException;
+import flare.data.store.StoppedStore;
 import flare.data.store.StoreIdentity;
 import flare.metadata.peer.PeerSummary;
 import flare.util.io.DurableFiles;
@@ -25,7 +26,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class FormerStore {
     private static final Logger LOG = LoggerFactory.getLogger(FormerStore.class);
-    private static final String REMOVED = ".removed";
 
     private FormerStore() {}
 
@@ -33,7 +33,7 @@ public final class FormerStore {
     public static List<Path> listNodes(Path disk) throws IOException {
         try (Stream<Path> entries = Files.list(disk)) {
             return entries.filter(entry -> String.valueOf(entry.getFileName()).matches("data-[0-9]+"))
-                    .filter(node -> Files.exists(StoreIdentity.file(node)) && !Files.exists(Path.of(node + REMOVED)))
+                    .filter(node -> Files.exists(StoreIdentity.file(node)) && !Files.exists(StoppedStore.removalMarker(node)))
                     .sorted()
                     .toList();
         } catch (UncheckedIOException e) {
@@ -44,7 +44,7 @@ public final class FormerStore {
     /** Keeps later starts from opening a node that has left the cluster. */
     public static void markRemoved(Path node) {
         try {
-            DurableFiles.replace(Path.of(node + REMOVED), new byte[0]);
+            DurableFiles.replace(StoppedStore.removalMarker(node), new byte[0]);
         } catch (IOException e) {
             LOG.warn("Cannot record that the data node in {} was removed: {}", node, IoReason.of(e));
         }

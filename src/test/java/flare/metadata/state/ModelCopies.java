@@ -329,6 +329,10 @@ final class ModelCopies {
     /** Returns the status that a query reports, which also depends on whether the chunk is in use. */
     CopyStatus reportedStatus(Copy copy) {
         CopyStatus standing = recordedStatus(copy);
+        ModelBlobs.Blob blob = blobs.all.get(copy.chunk.blob());
+        if (standing == CopyStatus.LOCATED && blob != null && blob.count == 0 && blob.successor != null) {
+            return CopyStatus.FREED;
+        }
         return standing == CopyStatus.ORPHAN && blobs.isLive(copy.chunk) ? CopyStatus.UNLOCATED : standing;
     }
 
