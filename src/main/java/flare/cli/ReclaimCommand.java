@@ -27,7 +27,7 @@ final class ReclaimCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         ReclaimResult result =
-                server.toLeader().postAndWait("/admin/reclaim", ReclaimResult.class, ReclaimCommand::print);
+                server.postAndWait("/admin/reclaim", ReclaimResult.class, ReclaimCommand::print);
         return result.complete() ? 0 : ExitCode.FAILURE;
     }
 

@@ -29,7 +29,7 @@ final class RepairCommand extends CommandGroup {
             mixinStandardHelpOptions = true,
             description = "Show the remaining work and the progress of each worker.")
     void status(@Mixin AdminConnection server) {
-        server.toLeader().get(PATH, RepairStatus.class, RepairCommand::print);
+        server.get(PATH, RepairStatus.class, RepairCommand::print);
     }
 
     @Command(

@@ -1,6 +1,7 @@
 package flare.cli;
 
 import flare.admin.doctor.Diagnosis;
+import flare.admin.http.LeaderProxy;
 import flare.admin.json.CertificateStatus;
 import flare.admin.json.Status;
 import flare.admin.json.WorkerStatus;
@@ -171,12 +172,12 @@ final class StatusCommand implements Callable<Integer> {
                         leader.get().fetch("/admin/status", Status.class).workers();
                 return new Work(Stream.concat(workers.stream(), own.stream()).toList(), Optional.empty());
             }
+            // The connection to the leader would expose the token, so let the server ask the leader.
+            Status merged = server.fetch("/admin/status/leader", Status.class);
+            return new Work(merged.workers(), merged.warnings().stream().filter(warning -> warning.startsWith(LeaderProxy.NO_PROGRESS)).findFirst().map(warning -> "the leader does not respond"));
         } catch (CommandFailedException e) {
             return unknown(own, String.valueOf(e.getMessage()));
         }
-        return unknown(
-                own,
-                "the connection to the leader is not encrypted; to send the token anyway, add --admin " + leaderUrl);
     }
 
     private static Work unknown(List<WorkerStatus> own, String why) {

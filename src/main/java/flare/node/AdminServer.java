@@ -237,9 +237,12 @@ final class AdminServer {
             request.discardEntityBytes(system);
             return CompletableFuture.completedStage(Console.starting());
         }
-        return open != null && Console.handles(request)
-                ? open.handle(request)
-                : routesFor(request).handle(request);
+        if (open != null && Console.handles(request)) {
+            return open.handle(request);
+        }
+        return peers == null || !LeaderProxy.isForLeader(request)
+                ? routesFor(request).handle(request)
+                : new LeaderProxy(system, routes(), peers).handleForOperator(request, access());
     }
 
     private AdminPort routesFor(HttpRequest request) {

@@ -143,11 +143,6 @@ class StatusCommandTest extends FlareCommandFixture {
         responses.add(LEADER);
         assertThat(run("status")).isZero();
         assertThat(out.toString()).contains("heal    busy   1     4");
-
-        responses.add(follower);
-        responses.add(LEADER);
-        response = "{\"complete\":true,\"copiesDeleted\":5,\"orphansDeleted\":2,\"left\":[]}";
-        assertThat(run("reclaim")).isZero();
     }
 
     @Test
@@ -165,14 +160,12 @@ class StatusCommandTest extends FlareCommandFixture {
 
     @Test
     void doesNotSendTokenInPlainTextToAnotherHost() {
-        response = LEADER.replace("\"leading\":true", "\"leading\":false,\"leaderUrl\":\"http://192.0.2.1:8001\"");
-        assertThat(run("status", "--token", "secret")).isEqualTo(3);
-        assertThat(out.toString())
-                .contains("and alarms: the connection to the leader is not encrypted")
-                .endsWith("add --admin http://192.0.2.1:8001\n");
+        responses.add(LEADER.replace("\"leading\":true", "\"leading\":false,\"leaderUrl\":\"http://192.0.2.1:8001\""));
+        response = LEADER.replace("\"alarm\":null", "\"alarm\":\"no good copy\"");
 
-        assertThat(run("reclaim", "--token", "secret")).isEqualTo(1);
-        assertThat(err.toString()).contains("anyway, add --admin http://192.0.2.1:8001");
+        assertThat(run("status", "--token", "secret")).isEqualTo(1);
+        assertThat(out.toString()).contains("no good copy");
+        assertThat(requests).anyMatch(request -> request.startsWith("GET /admin/status/leader"));
     }
 
     private static String space(boolean counted) {

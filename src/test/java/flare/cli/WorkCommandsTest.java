@@ -39,7 +39,6 @@ class WorkCommandsTest extends FlareCommandFixture {
         response = """
                 {"complete":false,"copiesDeleted":5,"orphansDeleted":2,"trashBytes":2048,"left":["node 3 does not answer"]}""";
 
-        responses.add(LEADER);
         assertThat(run("reclaim")).isEqualTo(1);
         assertThat(out.toString())
                 .contains("Deleted 5 copies", "Freed 2.0 KiB")
@@ -52,7 +51,6 @@ class WorkCommandsTest extends FlareCommandFixture {
                 {"state":"paused","lacking":7,"pulling":1,"freed":3,"workers":[{"name":"orphan-sweep","state":"idle",\
                 "done":0,"left":0,"perSecond":0.0,"secondsLeft":null,"note":"stopped","alarm":"too many"}]}""";
 
-        responses.add(LEADER);
         assertThat(run("repair", "status")).isZero();
         assertThat(out.toString())
                 .contains("PAUSED until 'flare repair resume'")
@@ -63,7 +61,6 @@ class WorkCommandsTest extends FlareCommandFixture {
         assertThat(run("repair", "resume", "--orphans")).isZero();
         assertThat(requests)
                 .containsExactly(
-                        "GET /admin/status null",
                         "GET /admin/repair null",
                         "POST /admin/repair/pause null",
                         "POST /admin/repair/resume null",

@@ -3,9 +3,12 @@ package flare.admin.http;
 import flare.admin.PeerCalls;
 import flare.admin.json.Status;
 import flare.admin.json.WorkerStatus;
+import flare.http.AuditAttribute;
+import flare.http.GuardHeaders;
 import flare.metadata.Command.OpenSession;
 import flare.telemetry.MergedMetrics;
 import flare.telemetry.MetricsHistory;
+import flare.telemetry.audit.AuditField;
 import flare.util.Json;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -15,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -27,8 +31,8 @@ import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 
 /**
- * Makes the admin API respond identically on every API process by forwarding leader-only calls to the leader. The
- * console needs this because a browser, unlike the command line, cannot contact the leader itself. Callers must have
+ * Makes the admin API respond identically on every API process by forwarding leader-only calls to the leader. A
+ * browser cannot contact the leader itself, and the command line must not send its token unencrypted. Callers must have
  * authorized the request.
  */
 public final class LeaderProxy {
@@ -38,6 +42,14 @@ public final class LeaderProxy {
     private static final long MAX_STATUS_BYTES = 64L << 20;
 
     private static final String STATUS = "/admin/status";
+
+    /** The status with the leader's workers. On the admin port, the plain status has this process's workers. */
+    private static final String LEADER_STATUS = STATUS + "/leader";
+
+    private static final Set<String> OPERATOR_CALLS = Set.of("GET " + LEADER_STATUS, "GET /admin/repair", "POST /admin/reclaim");
+
+    /** The start of the warning in a status that lacks the leader's workers. */
+    public static final String NO_PROGRESS = "the progress of background work is unavailable because the leader ";
 
     private final ActorSystem<?> system;
     private final AdminPort port;
@@ -49,10 +61,25 @@ public final class LeaderProxy {
         this.peers = peers;
     }
 
+    /** Returns true for the calls to the admin port that only the leader can answer. */
+    public static boolean isForLeader(HttpRequest request) {
+        return OPERATOR_CALLS.contains(request.method().value() + " " + request.getUri().path());
+    }
+
+    /** Like {@link #handle}, but leaves a malformed or unauthorized request to the admin port, which rejects it. */
+    public CompletionStage<HttpResponse> handleForOperator(HttpRequest request, AdminAccess access) {
+        if (request.getHeader(GuardHeaders.VIOLATION).isPresent() || access.check(request) != AdminAccess.Verdict.GRANTED) {
+            return port.handle(request);
+        }
+        AuditAttribute.of(request).set(AuditField.IDENTITY, "operator");
+        return handle(request);
+    }
+
     /** Handles a request, on the leader if necessary. The result never fails. */
     public CompletionStage<HttpResponse> handle(HttpRequest request) {
         return switch (request.method().value() + " " + request.getUri().path()) {
             case "GET " + STATUS -> status(request);
+            case "GET " + LEADER_STATUS -> status(request.withUri(STATUS));
             case "GET /admin/figures" -> metricsHistory(request);
             case "GET /admin/repair" -> forwardToLeader(AdminBody.discard(request, system), READ_TIMEOUT);
             case "POST /admin/reclaim" -> forwardToLeader(AdminBody.discard(request, system), RECLAIM_TIMEOUT);
@@ -177,7 +204,7 @@ public final class LeaderProxy {
             return own;
         }
         List<String> warnings = new ArrayList<>(status.warnings() == null ? List.of() : status.warnings());
-        warnings.add("the progress of background work is unavailable because the leader "
+        warnings.add(NO_PROGRESS
                 + (raft.leaderUrl() == null ? "is not known" : raft.leaderUrl() + " does not respond"));
         return with(own, Map.of("warnings", warnings));
     }

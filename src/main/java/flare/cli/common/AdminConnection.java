@@ -69,24 +69,6 @@ public final class AdminConnection {
     }
 
     /**
-     * Returns a connection to the leader, which runs the cluster's background work. Returns this connection if the
-     * leader is unknown or unreachable. Fails if connecting to the leader would send the token unencrypted.
-     */
-    public AdminConnection toLeader() {
-        Status.Raft raft = fetch("/admin/status", Status.class).raft();
-        if (raft == null || raft.leading() || raft.leaderUrl() == null) {
-            return this;
-        }
-        AdminConnection leader = to(raft.leaderUrl())
-                .orElseThrow(() -> new CommandFailedException(
-                        ExitCode.FAILURE,
-                        "Only the leader can handle this command, but contacting it would send the admin "
-                                + "token unencrypted. Run the command on the leader's machine. To send it unencrypted anyway, add --admin "
-                                + raft.leaderUrl()));
-        return leader.isReachable() ? leader : this;
-    }
-
-    /**
      * Returns a connection with a short timeout to another server of the cluster. Returns empty if that would expose
      * the token: this connection uses TLS or loopback, but the new connection would use neither.
      */
@@ -119,14 +101,6 @@ public final class AdminConnection {
     private static boolean isPrivate(String url) {
         return url.toLowerCase(Locale.ROOT).startsWith("https:")
                 || LOOPBACK.matcher(url).lookingAt();
-    }
-
-    private boolean isReachable() {
-        try {
-            return fetch("/admin/status", Status.class).raft() != null;
-        } catch (CommandFailedException e) {
-            return false;
-        }
     }
 
     public interface Printer<T> {
