@@ -231,6 +231,15 @@ record Survival(Records records, List<Node> nodes, List<Peer> peers) {
         return member -> machineId(ids, member.machine());
     }
 
+    /** Returns the names of the hosts with data that count as one machine, or none if all hosts are separate. */
+    List<String> hostsOnOneMachine() {
+        return groups(holders(), machines()).stream()
+                .map(group -> group.stream().map(node -> node.machine().host()).distinct().sorted().toList())
+                .filter(hosts -> hosts.size() > 1)
+                .min(Comparator.comparing(hosts -> hosts.get(0)))
+                .orElse(List.of());
+    }
+
     private static String machineId(Map<Machine, String> ids, Machine host) {
         return ids.getOrDefault(host, "machine " + host.host());
     }

@@ -125,6 +125,10 @@ final class SurvivalSummary {
         if (survival.awaitsZoneCheck()) {
             notes.add("some data may not be spread over the machines yet (see the zone-check worker)");
         }
+        List<String> hosts = survival.hostsOnOneMachine();
+        if (!hosts.isEmpty()) {
+            notes.add(String.join(", ", hosts) + " count as one machine, because they run on the same kernel");
+        }
         List<Node> shared = survival.largestSharedDisk();
         if (shared.size() > 1) {
             boolean known = shared.stream().noneMatch(node -> node.volume().isEmpty());

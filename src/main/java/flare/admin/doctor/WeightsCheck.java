@@ -46,7 +46,10 @@ public final class WeightsCheck implements Check {
     }
 
     private List<Finding> findings(int wantedCopies) {
-        List<NodeView> known = nodes.get().stream()
+        List<NodeView> all = nodes.get();
+        // The nodes of a grown store's first directory are about to be removed, and need no weights.
+        List<NodeView> known = all.stream()
+                .filter(view -> !view.isInsideListedDisk(all))
                 .filter(view -> view.node().state() == NodeState.ACTIVE
                         && view.space().totalBytes() > 0
                         && view.node().weight() > 0)

@@ -5,6 +5,7 @@ import flare.model.NodeId;
 import flare.model.NodeInfo;
 import flare.model.NodeState;
 import flare.placement.Candidate;
+import java.util.List;
 
 /**
  * This process's current view of a data node: its entry in the node map and the latest probe results.
@@ -30,6 +31,15 @@ public record NodeView(
                 && node.state() == NodeState.ACTIVE
                 && disk == Probe.Disk.OK
                 && reason.isEmpty();
+    }
+
+    /** Returns true if the node is not a listed disk, but shares the file system of one, as a grown store's first nodes do. */
+    public boolean isInsideListedDisk(List<NodeView> nodes) {
+        return space.directory().isEmpty()
+                && !space.volume().isEmpty()
+                && nodes.stream()
+                        .map(NodeView::space)
+                        .anyMatch(other -> !other.directory().isEmpty() && other.volume().equals(space.volume()));
     }
 
     /** Returns the id, the path and the machine for messages, as in "3 (/mnt/d1 on node2)". */
