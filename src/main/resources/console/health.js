@@ -28,6 +28,7 @@ export const WORKERS = /** @type {Record<string, string>} */ ({
   'node-watch': 'Monitoring data nodes',
   'node-sync': 'Discovering data nodes',
   'return-watch': 'Checking nodes that reconnected',
+  protect: 'Raising the redundancy',
   'zone-check': 'Checking the spread over zones',
   'start-check': 'Checking data after a restart',
 });

@@ -23,6 +23,7 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Reads and changes the cluster-wide settings. */
@@ -89,9 +90,37 @@ public final class SettingsAdministration {
             return apply(new Command.SetCoding(policy, OptionalLong.empty()))
                     .thenCompose(changed -> change.choice().isEmpty()
                             ? CompletableFuture.completedStage(changed)
-                            : clearInitialCoding().thenApply(done -> changed))
+                            : control(WorkerCursor.INITIAL_CODING, Command.WorkerAction.RESUME)
+                                    .thenApply(done -> changed))
                     .thenApply(changed -> toJson(changed, warning(changed.settings(), increase)));
         });
+    }
+
+    /**
+     * Records that an operator has chosen the settings, so that Flare does not raise them, and then makes the change.
+     * The order keeps the protection worker from undoing the change.
+     *
+     * @param flags the {@link WorkerCursor#CHOSEN_COPIES} and similar flags of the changed settings
+     */
+    public CompletionStage<Status.Cluster> choose(
+            List<String> flags, Supplier<CompletionStage<Status.Cluster>> change) {
+        if (flags.isEmpty()) {
+            return change.get();
+        }
+        String flag = flags.get(0);
+        Supplier<CompletionStage<Status.Cluster>> rest = () -> choose(flags.subList(1, flags.size()), change);
+        return reader.read(new Query.GetWorker(flag))
+                .thenCompose(before -> before.paused()
+                        ? rest.get()
+                        : control(flag, Command.WorkerAction.PAUSE)
+                                .thenCompose(done -> rest.get())
+                                .exceptionallyCompose(failure -> control(flag, Command.WorkerAction.RESUME)
+                                        .handle((done, ignored) -> failure)
+                                        .thenCompose(CompletableFuture::failedStage)));
+    }
+
+    private CompletionStage<Command.Done> control(String flag, Command.WorkerAction action) {
+        return CommitLimit.submitAdmin(reader.metadata(), new Command.ControlWorker(flag, action));
     }
 
     /** Commits the change and waits for it to take effect, so that the caller's next upload gets the new redundancy. */
@@ -110,11 +139,6 @@ public final class SettingsAdministration {
                 ? "When there are enough data nodes for a scheme, Flare raises copies to as many as "
                         + (StripeCapacity.AUTO_PARITY + 1) + ", also for existing data, provided that the data fits."
                 : null;
-    }
-
-    private CompletionStage<Command.Done> clearInitialCoding() {
-        return CommitLimit.submitAdmin(
-                reader.metadata(), new Command.ControlWorker(WorkerCursor.INITIAL_CODING, Command.WorkerAction.RESUME));
     }
 
     /** Raises the feature level to complete an upgrade. Fails with CONFLICT if a voter is down or too old. */

@@ -234,7 +234,11 @@ record Survival(Records records, List<Node> nodes, List<Peer> peers) {
     /** Returns the names of the hosts with data that count as one machine, or none if all hosts are separate. */
     List<String> hostsOnOneMachine() {
         return groups(holders(), machines()).stream()
-                .map(group -> group.stream().map(node -> node.machine().host()).distinct().sorted().toList())
+                .map(group -> group.stream()
+                        .map(node -> node.machine().host())
+                        .distinct()
+                        .sorted()
+                        .toList())
                 .filter(hosts -> hosts.size() > 1)
                 .min(Comparator.comparing(hosts -> hosts.get(0)))
                 .orElse(List.of());

@@ -32,9 +32,7 @@ final class LayoutChange {
         }
         // Uploads may have stored wide stripes since the plan was made.
         if (plan.recodes()
-                || (!plan.settings().isEmpty()
-                        && LayoutPlan.toProtect(server.fetch(STATUS, Status.class))
-                                .recodes())) {
+                || (!plan.settings().isEmpty() && LayoutPlan.needsRecode(server.fetch(STATUS, Status.class)))) {
             recode();
         }
         report("Waiting for the data to move. You can interrupt this command and run it again.");
@@ -44,22 +42,6 @@ final class LayoutChange {
                 status -> countWork(status, plan),
                 status -> Text.count(countWork(status, plan), "copy") + " left to move");
         drained.nodes().stream().filter(plan::removes).forEach(this::remove);
-    }
-
-    /** Spreads the stored data, and waits until the status confirms the protection. */
-    void awaitProtection() {
-        report("Spreading the data over the disks.");
-        server.sendQuietly("POST", "/admin/rebalance/start");
-        RebalanceCommand.await(poller);
-        poller.until(
-                STATUS,
-                Status.class,
-                status -> LayoutPlan.isProtected(status)
-                        ? 0
-                        : 1 + (status.counts() == null ? 0 : status.counts().repairs()),
-                status -> status.survives() == null
-                        ? "no metadata"
-                        : "the store survives " + status.survives().summary());
     }
 
     private void recode() {

@@ -7,8 +7,6 @@ import flare.admin.json.Survives;
 import flare.cli.common.CommandFailedException;
 import flare.cli.common.ExitCode;
 import flare.cli.common.Text;
-import flare.metadata.FeatureLevel;
-import flare.model.layout.ActiveDisks;
 import flare.model.layout.Coding;
 import flare.model.layout.CodingChoice;
 import flare.model.layout.CodingPolicy;
@@ -23,7 +21,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * The changes that protect a grown store or retire a machine. A plan is derived from the status alone, so an interrupted
+ * The changes that retire a machine. A plan is derived from the status alone, so an interrupted
  * command continues when it is run again. Does no I/O.
  *
  * @param leaving the data nodes to empty and remove
@@ -32,33 +30,6 @@ import java.util.stream.Collectors;
  */
 record LayoutPlan(List<NodeStatus> leaving, List<String> settings, boolean recodes) {
     private static final int MIN_MACHINES = CodingChange.MIN_ZONES;
-    private static final int MIN_DISKS_FOR_CODING = Coding.MIN_DATA + 1;
-
-    /** Plans the copies, coding and failure domain that added disks or machines allow. */
-    static LayoutPlan toProtect(Status status) {
-        Status.Cluster cluster = clusterOf(status);
-        List<NodeStatus> listed = status.nodes().stream()
-                .filter(node -> isActive(node) && node.directory() != null)
-                .toList();
-        if (listed.size() < 2) {
-            return new LayoutPlan(List.of(), List.of(), false);
-        }
-        // The nodes of a single directory are inside what is now a disk, and would fail together with it.
-        List<NodeStatus> leaving = status.nodes().stream()
-                .filter(node -> !node.wasRemoved()
-                        && node.directory() == null
-                        && listed.stream().anyMatch(node::sharesDiskWith))
-                .toList();
-        List<NodeStatus> staying = staying(status, leaving);
-        boolean spreads = Set.copyOf(zones(staying)).size() >= MIN_MACHINES;
-        List<String> settings = List.of();
-        if (cluster.wantedCopies() < Math.min(staying.size(), MIN_DISKS_FOR_CODING) && cluster.codingScheme() == null) {
-            settings = List.of(staying.size() < MIN_DISKS_FOR_CODING ? "copies=2" : "coding=auto");
-        } else if (spreads && cluster.codingScheme() != null && domainOf(cluster) == FailureDomain.DISK) {
-            settings = List.of("failure-domain=zone");
-        }
-        return new LayoutPlan(leaving, settings, spreads && hasTooWideStripes(status, staying, FailureDomain.ZONE));
-    }
 
     /** Throws {@link CommandFailedException} if the other machines would have too little space or redundancy. */
     static LayoutPlan toRetire(Status status, String machine) {
@@ -95,10 +66,6 @@ record LayoutPlan(List<NodeStatus> leaving, List<String> settings, boolean recod
         return leaving.stream().anyMatch(other -> other.id() == node.id());
     }
 
-    boolean isEmpty() {
-        return leaving.isEmpty() && settings.isEmpty() && !recodes;
-    }
-
     List<String> describe() {
         List<String> steps = new ArrayList<>();
         if (!leaving.isEmpty()) {
@@ -110,60 +77,9 @@ record LayoutPlan(List<NodeStatus> leaving, List<String> settings, boolean recod
             steps.add("set " + String.join(" ", settings));
         }
         if (recodes) {
-            steps.add("recode the objects, which outdates earlier metadata backups");
+            steps.add("recode the objects");
         }
         return steps;
-    }
-
-    /** Returns the scheme that {@code auto} will choose for the new failure domain, if it differs from the current one. */
-    Optional<Coding> changedScheme(Status status) {
-        Status.Cluster cluster = clusterOf(status);
-        return settings.contains("failure-domain=zone") && "auto".equals(cluster.coding())
-                ? CodingChange.disks(staying(status, leaving))
-                        .bestScheme(FailureDomain.ZONE)
-                        .filter(best -> !best.toString().equals(cluster.codingScheme()))
-                : Optional.empty();
-    }
-
-    /** Throws {@link CommandFailedException} if a plan of {@link #toProtect} could not finish. */
-    void requireFeasible(Status status) {
-        if (clusterOf(status).featureLevel() < FeatureLevel.LOCAL_PEERS) {
-            throw refusal("This needs feature level " + FeatureLevel.LOCAL_PEERS + ". " + FeatureLevel.HOW_TO_RAISE);
-        }
-        requireHealthy(status);
-        for (NodeStatus node : status.nodes()) {
-            if (!node.readable() && node.copies() > 0) {
-                throw refusal("Data node " + node.id() + " on " + node.machine()
-                        + " holds data but cannot be read. See 'flare status'.");
-            }
-        }
-        List<NodeStatus> staying = staying(status, leaving);
-        int copies = clusterOf(status).wantedCopies();
-        if (staying.size() < copies || hasTooWideStripes(status, staying, FailureDomain.DISK)) {
-            throw refusal("The stored copies or stripes need more than " + staying.size() + " disks. Add disks first.");
-        }
-        if (!settings.isEmpty() && clusterOf(status).codingScheme() == null) {
-            ActiveDisks disks = CodingChange.disks(staying);
-            int raised = Math.max(
-                    copies,
-                    disks.bestScheme(FailureDomain.DISK).map(Coding::parity).orElse(1) + 1);
-            long bytes = status.nodes().stream().mapToLong(NodeStatus::bytes).sum() / copies;
-            // The data of a leaving node frees its space on the disk that contains the node.
-            long capacityBytes = staying.stream()
-                    .mapToLong(node -> Math.min(
-                            bytes,
-                            capacityOf(node, staying)
-                                    + leaving.stream()
-                                                    .filter(node::sharesDiskWith)
-                                                    .mapToLong(NodeStatus::bytes)
-                                                    .sum()
-                                            / countSharing(node, staying)))
-                    .sum();
-            if (capacityBytes < bytes * raised) {
-                throw refusal("The disks cannot hold " + raised + " copies of " + Text.bytes(bytes)
-                        + ". Add disks or delete data first.");
-            }
-        }
     }
 
     /** Returns true if the stored data and the metadata survive the largest failure that the hardware allows for. */
@@ -187,6 +103,11 @@ record LayoutPlan(List<NodeStatus> leaving, List<String> settings, boolean recod
         }
         // With two disks, the metadata has only one voter.
         return nodes.size() > 2 ? survives.directories() > 0 : !Objects.equals(survives.dataDisks(), 0) || isTrial;
+    }
+
+    /** Returns true if uploads have stored stripes that are too wide for the active nodes. */
+    static boolean needsRecode(Status status) {
+        return hasTooWideStripes(status, staying(status, List.of()), domainOf(clusterOf(status)));
     }
 
     private static long capacityOf(NodeStatus node, List<NodeStatus> nodes) {

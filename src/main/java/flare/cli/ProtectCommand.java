@@ -1,7 +1,12 @@
 package flare.cli;
 
+import flare.admin.json.RecodeStatus;
+import flare.admin.json.RepairStatus;
 import flare.admin.json.Status;
 import flare.cli.common.AdminConnection;
+import flare.cli.common.CommandFailedException;
+import flare.cli.common.ExitCode;
+import flare.cli.common.ProgressPoller;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -12,51 +17,88 @@ import picocli.CommandLine.Spec;
         name = "protect",
         mixinStandardHelpOptions = true,
         description = {
-            "Use added disks or machines to protect the stored data.",
-            "Raises the redundancy to what a new store would have, and waits until the data has moved. Clients can keep working."
+            "Wait until the stored data is protected by the added disks or machines.",
+            "Flare raises the redundancy by itself to what a new store would have. This command changes nothing, and"
+                    + " exits with status 1 if the redundancy cannot be raised."
         },
         footerHeading = "%nExamples:%n",
         footer = {
-            "  flare protect --dry-run    Show the steps",
-            "  flare protect              Carry them out, or continue"
+            "  flare protect              Show the progress, and wait",
+            "  flare protect --dry-run    Show the current state"
         })
 @SuppressWarnings("NullAway.Init") // set by picocli
 final class ProtectCommand implements Runnable {
+    private static final String REPAIR = "/admin/repair";
+
     @Spec
     private CommandSpec spec;
 
     @Mixin
     private AdminConnection server;
 
-    @Option(names = "--dry-run", description = "Show the steps, and change nothing.")
+    @Option(names = "--dry-run", description = "Show the current state, and do not wait.")
     private boolean dryRun;
 
     @Override
     public void run() {
         Status status = server.fetch(LayoutChange.STATUS, Status.class);
-        LayoutPlan plan = LayoutPlan.toProtect(status);
-
         if (status.nodes().stream().filter(node -> node.directory() != null).count() < 2) {
             throw LayoutPlan.refusal(
                     "First restart the server with several disks, as in 'flare server /mnt/disk{1...6}' (docs/growing.md).");
         }
-        plan.requireFeasible(status);
-        server.show(
-                plan.describe(),
-                (steps, out) -> out.println(
-                        plan.isEmpty()
-                                ? "The settings already suit the disks."
-                                : "Plan: " + String.join("; ", steps) + "."));
-        plan.changedScheme(status)
-                .ifPresent(scheme -> server.printText(out -> out.println("New objects will use the scheme " + scheme
-                        + ", which gives these machines the most usable space.")));
-        if (dryRun) {
-            return;
+        if (!dryRun) {
+            awaitProtection(new ProgressPoller(server, spec.commandLine().getErr()));
         }
-        LayoutChange change = new LayoutChange(server, spec.commandLine().getErr());
-        change.run(plan);
-        change.awaitProtection();
-        Status result = server.fetch(LayoutChange.STATUS, Status.class);
-        server.printText(out -> ProtectionLines.print(result, result.workers(), out));
+        RepairStatus repair = server.fetch(REPAIR, RepairStatus.class);
+        server.show(ProtectionLines.describeWork(repair.workers()).stream().toList(), (steps, out) -> {
+            ProtectionLines.print(server.fetch(LayoutChange.STATUS, Status.class), repair.workers(), out);
+        });
+    }
+
+    private void awaitProtection(ProgressPoller poller) {
+        RepairStatus decided = poller.until(
+                REPAIR,
+                RepairStatus.class,
+                repair -> ProtectionLines.isDecided(repair.workers()) ? 0 : 1 + countRecodeBytes(poller),
+                repair -> ProtectionLines.describeWork(repair.workers()).orElse("checking the redundancy"));
+        ProtectionLines.describeWork(decided.workers()).ifPresent(shortfall -> {
+            throw new CommandFailedException(
+                    ExitCode.FAILURE, "The store has less protection than a new one: " + shortfall + ".");
+        });
+        poller.until(
+                LayoutChange.STATUS,
+                Status.class,
+                ProtectCommand::countWork,
+                status -> status.survives() == null
+                        ? "no metadata"
+                        : "the store survives " + status.survives().summary());
+        RebalanceCommand.await(poller);
+    }
+
+    private static long countRecodeBytes(ProgressPoller poller) {
+        return poller.poll("/admin/recode", RecodeStatus.class)
+                .map(recode -> recode.totalBytes() - recode.doneBytes())
+                .orElse(0L);
+    }
+
+    private static long countWork(Status status) {
+        Status.Cluster cluster = status.cluster();
+        if (cluster == null || status.counts() == null) {
+            return 1;
+        }
+        if (cluster.wantedCopies() == 1) {
+            throw new CommandFailedException(
+                    ExitCode.FAILURE,
+                    "The store keeps one copy, because the server's settings have flare.copies = 1. Remove that setting and restart.");
+        }
+        // The nodes of the first directory are not listed disks, but share the file system of one.
+        long leaving = status.nodes().stream()
+                .filter(node -> node.state().equals("draining") && node.directory() == null)
+                .filter(node ->
+                        status.nodes().stream().anyMatch(disk -> disk.directory() != null && disk.sharesDiskWith(node)))
+                .mapToLong(node -> 1 + node.copies())
+                .sum();
+        return leaving
+                + (LayoutPlan.isProtected(status) ? 0 : 1 + status.counts().repairs());
     }
 }

@@ -5,8 +5,10 @@ import flare.admin.json.Status;
 import flare.admin.json.StripeStatus;
 import flare.admin.json.WorkerStatus;
 import flare.cli.common.Text;
+import flare.metadata.WorkerCursor;
 import java.io.PrintWriter;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
 
 /** The lines {@code coding}, {@code survives}, {@code protect} and {@code rebuild} of {@code flare status}. */
@@ -24,14 +26,27 @@ final class ProtectionLines {
         if (status.survives() != null) {
             out.println("survives  " + status.survives().summary());
         }
-        List<String> steps =
-                cluster == null ? List.of() : LayoutPlan.toProtect(status).describe();
-        if (!steps.isEmpty()) {
-            out.println("protect   to survive more failures, run 'flare protect'. It will " + String.join("; ", steps));
-        }
+        describeWork(leaderWorkers).ifPresent(work -> out.println("protect   " + work));
         if (status.rebuild() != null) {
             out.println("rebuild   " + rebuild(status.rebuild(), leaderWorkers));
         }
+    }
+
+    /** Returns what Flare is doing to raise the redundancy, or why it cannot. */
+    static Optional<String> describeWork(List<WorkerStatus> workers) {
+        return protection(workers).map(WorkerStatus::note).filter(note -> !note.isEmpty());
+    }
+
+    /** Returns true if Flare will not change the redundancy any further. */
+    static boolean isDecided(List<WorkerStatus> workers) {
+        return protection(workers).filter(worker -> worker.left() == 0).isPresent();
+    }
+
+    private static Optional<WorkerStatus> protection(List<WorkerStatus> workers) {
+        return workers.stream()
+                .filter(worker -> worker.name().equals(WorkerCursor.PROTECT)
+                        && !worker.state().equals("stopped"))
+                .findFirst();
     }
 
     private static String coding(Status.Cluster cluster, StripeStatus stripes) {

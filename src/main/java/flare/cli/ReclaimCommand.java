@@ -26,8 +26,7 @@ final class ReclaimCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        ReclaimResult result =
-                server.postAndWait("/admin/reclaim", ReclaimResult.class, ReclaimCommand::print);
+        ReclaimResult result = server.postAndWait("/admin/reclaim", ReclaimResult.class, ReclaimCommand::print);
         return result.complete() ? 0 : ExitCode.FAILURE;
     }
 

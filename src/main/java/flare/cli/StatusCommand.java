@@ -13,6 +13,7 @@ import java.io.PrintWriter;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
@@ -174,7 +175,12 @@ final class StatusCommand implements Callable<Integer> {
             }
             // The connection to the leader would expose the token, so let the server ask the leader.
             Status merged = server.fetch("/admin/status/leader", Status.class);
-            return new Work(merged.workers(), merged.warnings().stream().filter(warning -> warning.startsWith(LeaderProxy.NO_PROGRESS)).findFirst().map(warning -> "the leader does not respond"));
+            return new Work(
+                    merged.workers(),
+                    Objects.requireNonNull(merged.warnings()).stream()
+                            .filter(warning -> warning.startsWith(LeaderProxy.NO_PROGRESS))
+                            .findFirst()
+                            .map(warning -> "the leader does not respond"));
         } catch (CommandFailedException e) {
             return unknown(own, String.valueOf(e.getMessage()));
         }

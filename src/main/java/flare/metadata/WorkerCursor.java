@@ -48,6 +48,18 @@ public record WorkerCursor(String position, Map<String, Long> numbers) {
     /** The name of a flag that is paused until a new store with {@code flare.disks} has its voters and its coding. */
     public static final String NEW_STORE = "new-store";
 
+    /** The name of a flag that is paused if an operator has set the number of copies. */
+    public static final String CHOSEN_COPIES = "chosen-copies";
+
+    /** The name of a flag that is paused if an operator has set the coding. */
+    public static final String CHOSEN_CODING = "chosen-coding";
+
+    /** The name of a flag that is paused if an operator has set the failure domain. */
+    public static final String CHOSEN_DOMAIN = "chosen-domain";
+
+    /** The name of the worker that raises the redundancy to that of a new store. */
+    public static final String PROTECT = "protect";
+
     /** The name of a flag that is paused if the store was created with all of MinIO's behavior. */
     public static final String MINIO_STORE = "minio-store";
 

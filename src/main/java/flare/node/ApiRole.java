@@ -126,6 +126,9 @@ final class ApiRole {
         ObjectEnvironment environment = objectsFactory.environment(local, secret, cluster, nodes, heap);
         StreamingObjectService objects = new StreamingObjectService(environment);
         ReplicationFactory replication = new ReplicationFactory(system, settings, metrics, metadata, objects);
+        InitialDisks initialDisks = new InitialDisks(settings, nodes.map(), local::listedDisks);
+        ProtectionFactory protection = new ProtectionFactory(settings, opened, nodes);
+        protection.addWorker(repairFactory, initialDisks);
         Repair repair = repairFactory
                 .withLeaderWorker(replication::createWorker)
                 .start(local, clients, nodes, objects.rewriter(), audit);
@@ -167,7 +170,6 @@ final class ApiRole {
                 knewCluster,
                 opened.raft().isFounder(),
                 shutdown);
-        InitialDisks initialDisks = new InitialDisks(settings, nodes.map(), local::listedDisks);
         InitialCoding coding = new InitialCoding(settings, metadata, nodes, repair, initialDisks);
         NewStore newStore = new NewStore(settings, opened, initialDisks, coding);
         ApiProcess admin = new AdminFactory(system, settings, https, opened, shutdown)
@@ -184,6 +186,7 @@ final class ApiRole {
                         objects.locator(),
                         replication::administration));
         coding.start(system, admin.settings(), shutdown);
+        protection.drainFormerNodes(local.former(), system, shutdown);
         Runnable refreshNodes = () -> {
             // An earlier refresh could report a ready cluster that lacks nodes or storage formats.
             if (repair.hasRegisteredNodes() && opened.hasInitialLevel()) {
@@ -209,6 +212,7 @@ final class ApiRole {
                         adminPort.access()));
         shutdown.runInterruptibly(() -> {
             newStore.awaitComplete(wait -> adminPort.serveDuring(wait, admin, doctor));
+            protection.awaitRedundancy(repair);
             return true;
         });
         declared.awaitWritable(admin.status(), refreshNodes);

@@ -57,7 +57,7 @@ final class Banner {
             out.printf("  Coding      %s%n", redundancy.describeCoding());
             out.printf("  Metadata    %s%n", redundancy.describeMetadata());
             if (redundancy.cluster().wantedCopies() == 1 && disks.size() > 1) {
-                out.println("  WARNING     The loss of any disk loses objects. Run 'flare protect' to add redundancy.");
+                out.println("  WARNING     The loss of any disk loses objects. Run 'flare protect' to see why.");
             }
             if (redundancy.needsBothDisks()) {
                 out.println("  Note        Writes need both disks. Add a third disk to keep serving when one fails.");

@@ -115,10 +115,12 @@ final class ClusterInitializer {
     }
 
     private void warnIfCopiesAreIgnored(int copies) {
-        if (settings.object().copies() > copies && !settings.isDerivedFromDisks("flare.copies")) {
+        if (settings.object().copies() > copies
+                && !settings.isDerivedFromDisks("flare.copies")
+                && isFlagSet(WorkerCursor.CHOSEN_COPIES)) {
             LOG.warn(
-                    "Ignoring flare.copies = {}, which applies only when a cluster is created. This cluster"
-                            + " uses copies={}. To change the number of copies for new and existing objects, run "
+                    "Ignoring flare.copies = {}, because an operator has set"
+                            + " copies={}. To change the number of copies for new and existing objects, run "
                             + "'flare settings set copies={}'.",
                     settings.object().copies(),
                     copies,

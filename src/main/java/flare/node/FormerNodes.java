@@ -51,6 +51,10 @@ final class FormerNodes {
         return present;
     }
 
+    boolean isEmpty() {
+        return directories.isEmpty();
+    }
+
     boolean contains(UUID node) {
         return directories.containsKey(node);
     }

@@ -16,6 +16,7 @@ import flare.model.layout.Coding;
 import flare.model.layout.CodingChoice;
 import flare.model.layout.CodingPolicy;
 import flare.model.layout.FailureDomain;
+import flare.model.layout.StripeCapacity;
 import flare.node.process.ShutdownStack;
 import java.time.Duration;
 import java.util.Optional;
@@ -119,10 +120,16 @@ final class InitialCoding {
             nodes.refresh();
             return waitingFor("this process is loading the new settings");
         }
-        if (!choice.isOff() && CodingChoice.of(stored).isOff() && !settings.isDerivedFromDisks("flare.coding")) {
+        // The protection worker turns coding on later if the store has fewer copies than the scheme needs.
+        boolean staysOff = nodes.clusterSettings().wantedCopies()
+                > choice.scheme().map(Coding::parity).orElse(StripeCapacity.AUTO_PARITY);
+        if (!choice.isOff()
+                && CodingChoice.of(stored).isOff()
+                && staysOff
+                && !settings.isDerivedFromDisks("flare.coding")) {
             LOG.warn(
-                    "Ignoring flare.coding = {}, which applies only when a cluster is created. This cluster does not "
-                            + "use erasure coding. To turn it on, run 'flare settings set coding={}'.",
+                    "Ignoring flare.coding = {}, because the copies of this cluster protect it as well. "
+                            + "To turn erasure coding on, run 'flare settings set coding={}'.",
                     choice,
                     choice);
         }

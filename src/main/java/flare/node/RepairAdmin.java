@@ -33,7 +33,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 record RepairAdmin(Repair repair, ActorSystem<?> system) implements BackgroundWork {
 
     private static final Set<String> REPAIR_WORKERS =
-            Set.of("heal", "node-watch", "orphan-sweep", "rebalance", "reclaim");
+            Set.of("heal", "node-watch", "orphan-sweep", "protect", "rebalance", "reclaim");
 
     private static final Duration RECLAIM_TIMEOUT = Duration.ofMinutes(5);
 

@@ -243,7 +243,8 @@ class SurvivalTest {
 
         assertThat(new Survival(CONFIRMED, nodes, voters).data()).contains(new Tolerance(2, 0));
         assertThat(new Survival(CONFIRMED, List.of(), voters).metadata()).isEqualTo(new Tolerance(1, 0));
-        assertThat(SurvivalSummary.toJson(new Survival(CONFIRMED, nodes, voters), List.of()).summary())
+        assertThat(SurvivalSummary.toJson(new Survival(CONFIRMED, nodes, voters), List.of())
+                        .summary())
                 .contains("host-0, host-1, host-2 count as one machine");
     }
 

@@ -18,16 +18,6 @@ class LayoutPlanTest {
     private int survivedMachines;
 
     @Test
-    void drainsOnlyTheNodesThatAreInsideAListedDisk() {
-        addMachines(1, 6, 1000);
-        NodeStatus former = add("node1", "node1/0", null, 1000);
-        add("node1", "elsewhere", null, 1000);
-
-        assertThat(LayoutPlan.toProtect(status(1, "off", null, "disk", Map.of())))
-                .isEqualTo(new LayoutPlan(List.of(former), List.of("coding=auto"), false));
-    }
-
-    @Test
     void oneSmallDiskLimitsTheSpaceForCopies() {
         addMachines(3, 1, 1000);
         add("node4", "node4/0", "/disk0", 10);
@@ -44,48 +34,6 @@ class LayoutPlanTest {
 
         survivedMachines = 1;
         assertThat(LayoutPlan.isProtected(status(3, "auto", "4+2", "zone", Map.of())))
-                .isTrue();
-    }
-
-    @Test
-    void twoDisksGetTwoCopies() {
-        addMachines(1, 2, 1000);
-
-        assertThat(LayoutPlan.toProtect(status(1, "off", null, "disk", Map.of()))
-                        .settings())
-                .containsExactly("copies=2");
-    }
-
-    @Test
-    void turnsOnCodingOnlyWithFewerThanThreeCopies() {
-        addMachines(3, 2, 1000);
-
-        assertThat(LayoutPlan.toProtect(status(3, "off", null, "disk", Map.of()))
-                        .isEmpty())
-                .isTrue();
-        assertThat(LayoutPlan.toProtect(status(2, "off", null, "disk", Map.of()))
-                        .settings())
-                .containsExactly("coding=auto");
-    }
-
-    @Test
-    void refusesCopiesThatDoNotFit() {
-        add("node1", "large", "/large", 1000);
-        add("node1", "small", "/small", 99);
-        Status status = status(1, "off", null, "disk", Map.of());
-
-        assertThatThrownBy(() -> LayoutPlan.toProtect(status).requireFeasible(status))
-                .hasMessageContaining("cannot hold 2 copies of 200 bytes");
-    }
-
-    @Test
-    void recodesOnlyStripesThatCannotSurviveAMachine() {
-        addMachines(3, 6, 1000);
-
-        assertThat(LayoutPlan.toProtect(status(3, "auto", "4+2", "disk", Map.of("4+2", 9L))))
-                .isEqualTo(new LayoutPlan(List.of(), List.of("failure-domain=zone"), false));
-        assertThat(LayoutPlan.toProtect(status(3, "auto", "8+2", "disk", Map.of("8+2", 9L)))
-                        .recodes())
                 .isTrue();
     }
 

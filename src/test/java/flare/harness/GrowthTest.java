@@ -65,8 +65,14 @@ class GrowthTest {
         ServerProcess second = inCluster(machine(2), 1).start();
         inCluster(machine(3), 1).start();
         inCluster(first, 1).start();
-        protect(second, 6, "set coding=auto");
+        protect(second, 3, "node1.test, node2.test, node3.test count as one machine");
         awaitSurvivesMachine(second);
+
+        for (ServerProcess machine : machines) {
+            assertThat(run(machine, "repair status")).contains("heal");
+            assertThat(run(machine, "status")).contains("heal");
+            assertThat(run(machine, "reclaim")).contains("Deleted");
+        }
 
         RunningCommand trace =
                 new RunningCommand(second, "trace --status 404 --for 5s").awaitOutput("Tracing node1.test");
@@ -91,7 +97,7 @@ class GrowthTest {
         ServerProcess first = machine(1).withDisks(6).start();
         machines.remove(original);
         restartAfter(first, "Adding Raft peer");
-        protect(first, 9, "set coding=auto");
+        protect(first, 6, "4+2 (auto)");
         assertThat(run(first, "status")).contains("4+2");
         write();
 
@@ -101,7 +107,7 @@ class GrowthTest {
         inCluster(first, 6).start();
         restartAfter(first, "Recorded the new addresses");
         restartAfter(second, "Adding Raft peer");
-        protect(second, 10, "set failure-domain=zone");
+        protect(second, 10, "failure domain zone");
         awaitSurvivesMachine(second);
 
         inCluster(machine(4), 2).start().awaitReady();
@@ -131,7 +137,7 @@ class GrowthTest {
         ServerProcess second = inCluster(machine(2), 1).start();
         ServerProcess third = inCluster(machine(3), 1).start();
         inCluster(first, 1).start();
-        protect(second, 6, "set coding=auto");
+        protect(second, 3, "2+1 (auto)");
         awaitSurvivesMachine(second);
         writers.stop();
 
@@ -214,11 +220,10 @@ class GrowthTest {
         writers.throttle(true);
     }
 
-    private void protect(ServerProcess server, int nodes, String step) throws IOException {
+    private void protect(ServerProcess server, int nodes, String result) throws IOException {
         machines.forEach(ServerProcess::awaitReady);
         Admin.awaitUsableNodes(server, nodes);
-        assertThat(run(server, "protect --dry-run")).contains(step);
-        assertThat(run(server, "protect")).contains(step).doesNotContain("run 'flare protect'");
+        assertThat(run(server, "protect")).contains(result);
     }
 
     private static void restartAfter(ServerProcess server, String logged) {

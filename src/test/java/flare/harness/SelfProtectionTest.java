@@ -3,6 +3,7 @@ package flare.harness;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import flare.cli.FlareCommand;
 import flare.util.io.DurableFiles;
 import java.io.IOException;
@@ -32,6 +33,51 @@ class SelfProtectionTest {
     Path root;
 
     @Test
+    void aGrownStoreProtectsItselfAndABackupFromBeforeTheMovesStillWorks() throws IOException {
+        try (EmbeddedServer server = new EmbeddedServer(disk(1), QUICK)) {
+            upload(server, "old");
+            run(server, "metadata", "export", root.resolve("before.tar").toString());
+        }
+        try (EmbeddedServer server = startWithDisks(6, "")) {
+            JsonNode settings = server.json("/admin/settings");
+            assertThat(settings.path("codingScheme").asText()).isEqualTo("4+2");
+            assertThat(settings.path("wantedCopies").asInt()).isEqualTo(3);
+            assertThat(server.command("doctor", "--all").output())
+                    .contains("scheduled; ")
+                    .doesNotContain("--weight");
+            await().atMost(LIMIT).untilAsserted(() -> {
+                JsonNode status = server.json("/admin/status");
+                assertThat(status.at("/survives/directories").asInt()).isEqualTo(2);
+                assertThat(status.path("nodes").findValuesAsText("state"))
+                        .filteredOn("removed"::equals)
+                        .hasSize(3);
+            });
+            assertThat(run(server, "protect")).contains("survives");
+            run(server, "reclaim");
+        }
+        startWithDisks(6, "").close();
+        assertThat(importBackup(root.resolve("before.tar").toString())).doesNotContain("unreadable");
+        try (EmbeddedServer server = startWithDisks(6, "")) {
+            await().atMost(LIMIT).ignoreExceptions().untilAsserted(() -> assertReadable(server));
+        }
+    }
+
+    @Test
+    void anOperatorsChoiceOutlastsGrowth() throws IOException {
+        try (EmbeddedServer server = new EmbeddedServer(disk(1), QUICK)) {
+            upload(server, "old");
+        }
+        try (EmbeddedServer server = startWithDisks(3, "flare.copies = 1")) {
+            assertStays(server, 1);
+            run(server, "settings", "set", "copies=1");
+        }
+        try (EmbeddedServer server = startWithDisks(3, "")) {
+            assertStays(server, 1);
+            assertThat(server.command("protect").output()).contains("flare settings set coding=auto");
+        }
+    }
+
+    @Test
     void aRecodeLeavesAUsableBackupAndAnImportNamesWhatAnOlderBackupLacks() throws IOException {
         String older = root.resolve("older.tar").toString();
         try (EmbeddedServer server = startWithDisks(3, "flare.coding = off")) {
@@ -46,6 +92,7 @@ class SelfProtectionTest {
         assertThat(importBackup("latest")).doesNotContain("unreadable");
         try (EmbeddedServer server = startWithDisks(3, "")) {
             assertReadable(server);
+            assertThat(run(server, "fsck", "--disks")).doesNotContain("damaged");
         }
     }
 
@@ -73,6 +120,21 @@ class SelfProtectionTest {
             assertThat(server.json("/admin/status").at("/counts/deadBlobs").asLong())
                     .isZero();
         }
+    }
+
+    private static void assertStays(EmbeddedServer server, int copies) throws IOException {
+        await().atMost(LIMIT).until(() -> {
+            for (JsonNode worker : server.json("/admin/status").path("workers")) {
+                if (worker.path("name").asText().equals("protect")) {
+                    return worker.path("left").asInt(-1) == 0;
+                }
+            }
+            return false;
+        });
+        JsonNode status = server.json("/admin/status");
+        assertThat(status.at("/cluster/wantedCopies").asInt()).isEqualTo(copies);
+        assertThat(status.at("/cluster/coding").asText()).isEqualTo("off");
+        assertThat(status.path("nodes").findValuesAsText("state")).containsOnly("active");
     }
 
     private Path disk(int number) {

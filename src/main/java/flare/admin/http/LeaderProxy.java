@@ -46,7 +46,8 @@ public final class LeaderProxy {
     /** The status with the leader's workers. On the admin port, the plain status has this process's workers. */
     private static final String LEADER_STATUS = STATUS + "/leader";
 
-    private static final Set<String> OPERATOR_CALLS = Set.of("GET " + LEADER_STATUS, "GET /admin/repair", "POST /admin/reclaim");
+    private static final Set<String> OPERATOR_CALLS =
+            Set.of("GET " + LEADER_STATUS, "GET /admin/repair", "POST /admin/reclaim");
 
     /** The start of the warning in a status that lacks the leader's workers. */
     public static final String NO_PROGRESS = "the progress of background work is unavailable because the leader ";
@@ -63,12 +64,14 @@ public final class LeaderProxy {
 
     /** Returns true for the calls to the admin port that only the leader can answer. */
     public static boolean isForLeader(HttpRequest request) {
-        return OPERATOR_CALLS.contains(request.method().value() + " " + request.getUri().path());
+        return OPERATOR_CALLS.contains(
+                request.method().value() + " " + request.getUri().path());
     }
 
     /** Like {@link #handle}, but leaves a malformed or unauthorized request to the admin port, which rejects it. */
     public CompletionStage<HttpResponse> handleForOperator(HttpRequest request, AdminAccess access) {
-        if (request.getHeader(GuardHeaders.VIOLATION).isPresent() || access.check(request) != AdminAccess.Verdict.GRANTED) {
+        if (request.getHeader(GuardHeaders.VIOLATION).isPresent()
+                || access.check(request) != AdminAccess.Verdict.GRANTED) {
             return port.handle(request);
         }
         AuditAttribute.of(request).set(AuditField.IDENTITY, "operator");
@@ -204,8 +207,8 @@ public final class LeaderProxy {
             return own;
         }
         List<String> warnings = new ArrayList<>(status.warnings() == null ? List.of() : status.warnings());
-        warnings.add(NO_PROGRESS
-                + (raft.leaderUrl() == null ? "is not known" : raft.leaderUrl() + " does not respond"));
+        warnings.add(
+                NO_PROGRESS + (raft.leaderUrl() == null ? "is not known" : raft.leaderUrl() + " does not respond"));
         return with(own, Map.of("warnings", warnings));
     }
 

@@ -5,11 +5,14 @@ import flare.admin.SettingsAdministration;
 import flare.admin.json.Status;
 import flare.config.PlacementSettings.Strategy;
 import flare.metadata.Command;
+import flare.metadata.WorkerCursor;
 import flare.model.Fault;
 import flare.model.FlareException;
 import flare.model.layout.CodingChoice;
 import flare.model.layout.FailureDomain;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -55,7 +58,11 @@ final class SettingsRoutes extends AdminRoutes {
                         Fault.INVALID_ARGUMENT,
                         "The settings coding and failure-domain cannot be combined with other settings; change them separately");
             }
-            return settings.changeCoding(new CodingChange(coding, domain), query.getBoolean("force"));
+            boolean forced = query.getBoolean("force");
+            List<String> flags = new ArrayList<>();
+            coding.ifPresent(chosen -> flags.add(WorkerCursor.CHOSEN_CODING));
+            domain.ifPresent(chosen -> flags.add(WorkerCursor.CHOSEN_DOMAIN));
+            return settings.choose(flags, () -> settings.changeCoding(new CodingChange(coding, domain), forced));
         }
         if (copies.isEmpty() && strategy.isEmpty()) {
             return settings.raiseFeatureLevel(level.orElseThrow(() -> new FlareException(
@@ -67,7 +74,9 @@ final class SettingsRoutes extends AdminRoutes {
                     Fault.INVALID_ARGUMENT,
                     "Setting feature-level completes an upgrade and cannot be combined with other settings");
         }
-        return settings.change(new Command.SetClusterSettings(copies, strategy));
+        return settings.choose(
+                copies.isPresent() ? List.of(WorkerCursor.CHOSEN_COPIES) : List.of(),
+                () -> settings.change(new Command.SetClusterSettings(copies, strategy)));
     }
 
     private static String requireStrategy(String text) {

@@ -1,7 +1,6 @@
 package flare.cli.common;
 
 import flare.admin.json.ErrorBody;
-import flare.admin.json.Status;
 import flare.util.Json;
 import java.io.IOException;
 import java.io.InputStream;

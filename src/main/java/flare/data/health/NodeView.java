@@ -39,7 +39,8 @@ public record NodeView(
                 && !space.volume().isEmpty()
                 && nodes.stream()
                         .map(NodeView::space)
-                        .anyMatch(other -> !other.directory().isEmpty() && other.volume().equals(space.volume()));
+                        .anyMatch(other ->
+                                !other.directory().isEmpty() && other.volume().equals(space.volume()));
     }
 
     /** Returns the id, the path and the machine for messages, as in "3 (/mnt/d1 on node2)". */

@@ -33,7 +33,8 @@ public final class FormerStore {
     public static List<Path> listNodes(Path disk) throws IOException {
         try (Stream<Path> entries = Files.list(disk)) {
             return entries.filter(entry -> String.valueOf(entry.getFileName()).matches("data-[0-9]+"))
-                    .filter(node -> Files.exists(StoreIdentity.file(node)) && !Files.exists(StoppedStore.removalMarker(node)))
+                    .filter(node ->
+                            Files.exists(StoreIdentity.file(node)) && !Files.exists(StoppedStore.removalMarker(node)))
                     .sorted()
                     .toList();
         } catch (UncheckedIOException e) {

@@ -78,7 +78,22 @@ class WeightsCheckTest {
         for (int disk : new int[] {1, 1, 1, 1, 2, 3, 4, 5, 6}) {
             node(1, 1, "disk" + disk);
         }
-        nodes.replaceAll(view -> view.node().id().value() <= 3 ? view : new NodeView(view.node(), view.health(), true, view.disk(), "", new DiskSpace(1, TERABYTE, 0, 0, view.space().volume(), "/" + view.space().volume(), List.of())));
+        nodes.replaceAll(view -> view.node().id().value() <= 3
+                ? view
+                : new NodeView(
+                        view.node(),
+                        view.health(),
+                        true,
+                        view.disk(),
+                        "",
+                        new DiskSpace(
+                                1,
+                                TERABYTE,
+                                0,
+                                0,
+                                view.space().volume(),
+                                "/" + view.space().volume(),
+                                List.of())));
 
         assertThat(look()).extracting(Finding::severity).containsExactly(Severity.OK);
     }

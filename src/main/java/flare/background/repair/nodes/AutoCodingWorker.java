@@ -81,7 +81,9 @@ public final class AutoCodingWorker implements Worker {
         CodingPolicy policy = settings.coding();
         List<Query.NodeUsage> nodes = metadata.read(new Query.ListNodes());
         trackChanges(nodes);
-        ActiveDisks disks = new ActiveDisks(nodes.stream().map(this::toDisk).toList());
+        ActiveDisks disks = new ActiveDisks(nodes.stream()
+                .map(usage -> toDisk(usage, views.apply(usage.node().id())))
+                .toList());
         Optional<NodeId> unhealthy = disks.unhealthyNode();
         if (unhealthy.isPresent()) {
             note = "waiting until node " + unhealthy.get() + " is healthy or no longer active";
@@ -137,9 +139,8 @@ public final class AutoCodingWorker implements Worker {
         increase.ifPresent(added -> LOG.info("Coding {} {}", scheme, added.describe()));
     }
 
-    private ActiveDisks.Node toDisk(Query.NodeUsage usage) {
+    static ActiveDisks.Node toDisk(Query.NodeUsage usage, Optional<NodeView> view) {
         NodeInfo node = usage.node();
-        Optional<NodeView> view = views.apply(node.id());
         Optional<DiskSpace> space = view.map(NodeView::space);
         return new ActiveDisks.Node(
                 node.id(),

@@ -1,0 +1,125 @@
+package flare.node;
+
+import flare.background.repair.Repair;
+import flare.background.repair.nodes.FormerNodeDrain;
+import flare.background.repair.nodes.ProtectionGoal;
+import flare.background.repair.nodes.ProtectionWorker;
+import flare.background.worker.BlockingMetadata;
+import flare.config.CodingSettings;
+import flare.config.Settings;
+import flare.metadata.ClusterSettings;
+import flare.metadata.FeatureLevel;
+import flare.metadata.Query;
+import flare.metadata.WorkerCursor;
+import flare.model.FlareException;
+import flare.node.process.Await;
+import flare.node.process.ShutdownStack;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import org.apache.pekko.actor.Cancellable;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.DispatcherSelector;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Wires the workers that give a grown store the redundancy of a new one (decision 0092). */
+final class ProtectionFactory {
+
+    private static final Logger LOG = LoggerFactory.getLogger(ProtectionFactory.class);
+    private static final Duration START_LIMIT = Duration.ofSeconds(30);
+    private static final Duration POLL_PAUSE = Duration.ofMillis(100);
+
+    private final Settings settings;
+    private final OpenedMetadata opened;
+    private final KnownNodes nodes;
+    private final BlockingMetadata metadata;
+    private final ProtectionGoal goal;
+
+    ProtectionFactory(Settings settings, OpenedMetadata opened, KnownNodes nodes) {
+        this.settings = settings;
+        this.opened = opened;
+        this.nodes = nodes;
+        this.metadata =
+                new BlockingMetadata(opened.metadata(), settings.repair().callTimeout());
+        CodingSettings.Domain domain = settings.coding().failureDomain();
+        this.goal = new ProtectionGoal(
+                settings.object().copies(),
+                settings.coding().choice(),
+                domain == CodingSettings.Domain.ZONE
+                        || (domain == CodingSettings.Domain.AUTO
+                                && !settings.raft().peers().isEmpty()
+                                && !settings.node().disks().isEmpty()),
+                domain == CodingSettings.Domain.DISK);
+    }
+
+    void addWorker(RepairFactory repair, InitialDisks disks) {
+        Duration interval = settings.repair().interval();
+        ProtectionWorker.Nodes known = new ProtectionWorker.Nodes(
+                nodes.map()::find, () -> disks.describeMissing().isPresent());
+        repair.withLeaderWorker(term -> new ProtectionWorker(metadata, goal, known, interval, System::nanoTime));
+    }
+
+    /** Empties the data nodes of a single directory that has become a disk, if this process has any. */
+    void drainFormerNodes(FormerNodes former, ActorSystem<?> system, ShutdownStack shutdown) {
+        if (former.isEmpty()) {
+            return;
+        }
+        FormerNodeDrain drain = new FormerNodeDrain(metadata, goal, former::contains, nodes.map()::nodes);
+        CompletableFuture<Boolean> removed = new CompletableFuture<>();
+        Runnable step = () -> {
+            try {
+                if (drain.step()) {
+                    removed.complete(true);
+                }
+            } catch (FlareException e) {
+                LOG.debug("Cannot drain the former data nodes, retrying", e);
+            }
+        };
+        Cancellable steps = system.scheduler()
+                .scheduleWithFixedDelay(
+                        Duration.ZERO,
+                        settings.repair().interval(),
+                        step,
+                        system.dispatchers().lookup(DispatcherSelector.blocking()));
+        var unused = removed.thenRun(steps::cancel);
+        shutdown.add("former data nodes", steps::cancel);
+    }
+
+    /** Delays the start of a store that has just grown, so that it does not accept writes with one copy. */
+    void awaitRedundancy(Repair repair) {
+        if (opened.initial().isFirstStart()
+                || opened.initial().restored()
+                || opened.raft().isReadOnly()
+                || opened.initial().state().featureLevel() < FeatureLevel.LOCAL_PEERS) {
+            return;
+        }
+        long startNanos = System.nanoTime();
+        while (mayGetRedundancy(repair) && System.nanoTime() - startNanos < START_LIMIT.toNanos()) {
+            opened.setStep("is raising the redundancy for its new disks");
+            nodes.refresh();
+            Await.pause(POLL_PAUSE);
+        }
+        opened.setStep("is opening its ports");
+    }
+
+    private boolean mayGetRedundancy(Repair repair) {
+        ClusterSettings current = nodes.clusterSettings();
+        if (current.wantedCopies() > 1 || !goal.lacksRedundancy(current)) {
+            return false;
+        }
+        try {
+            boolean hasGivenUp = repair.progress().stream()
+                    .anyMatch(worker ->
+                            worker.worker().equals(WorkerCursor.PROTECT) && worker.left() == 0 && worker.done() == 0);
+            return (!hasGivenUp && goal.withoutChosen(metadata, current).lacksRedundancy(current))
+                    || metadata.read(new Query.GetCluster())
+                                    .orElseThrow()
+                                    .settings()
+                                    .wantedCopies()
+                            > 1;
+        } catch (FlareException e) {
+            LOG.debug("Cannot read the redundancy of the store", e);
+            return true;
+        }
+    }
+}
