@@ -132,7 +132,7 @@ class DiskReplacementTest {
 
     @Test
     @Tag("full")
-    void anExistingServerOptsInAndKeepsItsSettings() throws IOException {
+    void anExistingServerOptsInAndGetsTheSettingsOfANewStore() throws IOException {
         try (EmbeddedServer server = new EmbeddedServer(root.resolve("data"), "")) {
             store(server);
         }
@@ -147,8 +147,8 @@ class DiskReplacementTest {
             awaitNodes(server, "active", 3);
             read(server);
             JsonNode cluster = Admin.status(server.flare.admin()).path("cluster");
-            assertThat(cluster.path("coding").asText()).isEqualTo("off");
-            assertThat(cluster.path("wantedCopies").asInt()).isEqualTo(1);
+            assertThat(cluster.path("coding").asText()).isEqualTo("auto");
+            assertThat(cluster.path("wantedCopies").asInt()).isGreaterThan(1);
         }
     }
 
