@@ -103,9 +103,20 @@ final class ObjectsFactory {
     /** Loads key changes that happened while this process was down, and keeps checking for new ones. */
     void watchKeys(EncryptionKeys keys) {
         Await.done("Loading the encryption keys", keys.state().handle((state, failure) -> true), KEYS_LIMIT);
-        EncryptionKeyCheck.of(keys.known()).stream()
-                .filter(finding -> finding.severity() == Severity.FAIL)
-                .forEach(finding -> LOG.error("Encryption: {}. {}.", finding.value(), finding.wayOut()));
+        if (settings.raft().peers().isEmpty() || keys.known().missing().isEmpty()) {
+            logKeyFailures(keys);
+        } else {
+            // The other machines may still be starting, so give the periodic check time to fetch the key.
+            LOG.warn(
+                    "Waiting for another machine to supply the encryption key {}. Until then, this one cannot read or write encrypted objects.",
+                    String.join(", ", keys.known().missing()));
+            Cancellable report = system.scheduler()
+                    .scheduleOnce(
+                            KEYS_PERIOD.multipliedBy(2).plus(KEYS_LIMIT),
+                            () -> logKeyFailures(keys),
+                            system.dispatchers().lookup(DispatcherSelector.blocking()));
+            shutdown.add("encryption key report", report::cancel);
+        }
 
         Cancellable checks = system.scheduler()
                 .scheduleWithFixedDelay(
@@ -133,6 +144,12 @@ final class ObjectsFactory {
                 "Number of encryption keys that are in memory but not in the key file, and that a restart "
                         + "would lose",
                 () -> keys.known().memoryOnly().size());
+    }
+
+    private static void logKeyFailures(EncryptionKeys keys) {
+        EncryptionKeyCheck.of(keys.known()).stream()
+                .filter(finding -> finding.severity() == Severity.FAIL)
+                .forEach(finding -> LOG.error("Encryption: {}. {}.", finding.value(), finding.wayOut()));
     }
 
     /**
