@@ -111,6 +111,7 @@ MISTAKES: list[tuple[str, dict[str, object]]] = [
     ("or audience", {"oidc": {"providers": {"corp": {"issuer": "https://sso.example.com"}}}}),
     ("overlaps with hosts.s3", {"hosts": {"s3": "s3.example.com", "websites": "example.com"}}),
     ("NodePort or LoadBalancer", {"service": {"nodePort": 30900}}),
+    ("NodePort needs service.externalTrafficPolicy", {"service": {"type": "NodePort"}}),
 ]
 # Values that can work, and the warning in the release notes.
 WARNINGS: list[tuple[str, dict[str, object]]] = [
@@ -127,7 +128,8 @@ ACCEPTED: list[tuple[str, dict[str, object]]] = [
     ("-XX:MaxRAMPercentage=50 -XX:-UsePerfData -Xss1m", {"extraEnv": [{"name": "FLARE_JAVA_OPTS", "value": "-Xss1m"}]}),
     ('serviceAccountName: "storage"', {"serviceAccount": {"name": "storage"}}),
     ("kind: ServiceAccount", BUILT_IN_KINDS),
-    ("externalTrafficPolicy: Local", BUILT_IN_KINDS),
+    ("externalTrafficPolicy: Local", {"service": {"type": "LoadBalancer"}}),
+    ("externalTrafficPolicy: Cluster", {"service": {"type": "NodePort", "externalTrafficPolicy": "Cluster"}}),
     ("nodePort: 30900", BUILT_IN_KINDS),
     ('host: "*.web.example.com"', BUILT_IN_KINDS),
     ("FLARE_WEBSITE_DOMAIN", BUILT_IN_KINDS),

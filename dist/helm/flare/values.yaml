@@ -91,7 +91,8 @@ service:
   port: 8000
   # For NodePort and LoadBalancer. With 0, Kubernetes chooses the port.
   nodePort: 0
-  # For NodePort and LoadBalancer. "Local" keeps the client's address, which aws:SourceIp and the audit log need.
+  # For NodePort and LoadBalancer. "Local" keeps the client's address, which aws:SourceIp and the audit log need. It is
+  # the default for LoadBalancer. For NodePort you must choose, because with "Local" only the nodes that run Flare respond.
   externalTrafficPolicy: ""
   annotations: {}
 

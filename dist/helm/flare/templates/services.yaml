@@ -11,7 +11,7 @@ metadata:
   {{- end }}
 spec:
   type: {{ .Values.service.type }}
-  {{- with .Values.service.externalTrafficPolicy }}
+  {{- with .Values.service.externalTrafficPolicy | default (ternary "Local" "" (eq .Values.service.type "LoadBalancer")) }}
   externalTrafficPolicy: {{ . }}
   {{- end }}
   selector:

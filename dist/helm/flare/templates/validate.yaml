@@ -43,6 +43,9 @@
 {{- if and (eq .Values.service.type "ClusterIP") (or .Values.service.nodePort .Values.service.externalTrafficPolicy) -}}
 {{- fail "service.nodePort and service.externalTrafficPolicy need the service.type NodePort or LoadBalancer." -}}
 {{- end -}}
+{{- if and (eq .Values.service.type "NodePort") (not .Values.service.externalTrafficPolicy) -}}
+{{- fail "NodePort needs service.externalTrafficPolicy. With Local, only the nodes that run Flare respond. With Cluster, all nodes respond, but aws:SourceIp and the audit log see a node's address instead of the client's." -}}
+{{- end -}}
 {{- if and .Values.httpRoute.enabled (not .Values.httpRoute.parentRefs) -}}
 {{- fail "httpRoute.parentRefs is empty. Name your Gateway, as in [{name: public}]." -}}
 {{- end -}}
