@@ -16,6 +16,7 @@ import flare.model.user.KeyMode;
 import flare.model.user.KeyOptions;
 import flare.telemetry.FinishedRequest;
 import java.io.IOException;
+import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -346,7 +347,7 @@ class StsRequestsTest {
 
     @Test
     void serverWithoutCredentialsIssuesAndAcceptsSessions() throws IOException {
-        try (TestPort open = new TestPort()) {
+        try (TestPort open = new TestPort(EndpointAccess.open(Clock.systemUTC()), "flare.s3.domain = store.example")) {
             StsClient session = new StsClient(open.port(), "any", "any-secret", "").assumeRole();
 
             assertThat(session.s3("PUT", "/object/a", "text").status()).isEqualTo(200);

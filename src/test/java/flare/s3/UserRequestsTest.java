@@ -50,7 +50,7 @@ class UserRequestsTest {
                     new SignedForms(VERIFIER, ACCOUNTS, Clock.systemUTC()),
                     Optional.empty(),
                     MinioBehavior.NONE),
-            "",
+            "flare.s3.domain = store.example",
             users);
 
     @AfterAll

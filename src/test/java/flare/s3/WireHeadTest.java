@@ -2,6 +2,7 @@ package flare.s3;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import flare.auth.iam.RootAccount;
 import flare.auth.sigv4.ChunkedBody;
 import flare.auth.sigv4.SecretKey;
 import flare.auth.sigv4.SignatureRejectedException;
@@ -47,7 +48,10 @@ class WireHeadTest {
     @Test
     void signaturesStayValid() throws Exception {
         try (TestPort port = new TestPort(new EndpointAccess(
-                this::authenticate, new OpenForms(Clock.systemUTC()), Optional.empty(), MinioBehavior.NONE))) {
+                this::authenticate,
+                new OpenForms(Clock.systemUTC()),
+                Optional.of(new RootAccount(SignedClient.KEY, SECRET)),
+                MinioBehavior.NONE))) {
             Map<String, Integer> sent = new HashMap<>();
             for (Signed signed : SignedRequests.requests()) {
                 String kind = signed.name().replaceAll("(get|put|head|GET|PUT) .*", "$1");
