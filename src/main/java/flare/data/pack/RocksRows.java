@@ -84,6 +84,7 @@ public final class RocksRows implements IndexRows {
                 .setParanoidChecks(true)
                 // Preallocation would take the last free blocks of a nearly full disk.
                 .setAllowFAllocate(false)
+                .setMaxManifestFileSize(RocksLibrary.MANIFEST_BYTES)
                 .setWriteBufferSize(WRITE_BUFFER_BYTES)
                 .setMemtableWholeKeyFiltering(true)
                 .setMemtablePrefixBloomSizeRatio(MEMORY_FILTER_SHARE)

@@ -1,5 +1,6 @@
 package flare.metadata.rows;
 
+import flare.util.rocksdb.RocksLibrary;
 import java.util.ArrayList;
 import java.util.List;
 import org.rocksdb.AbstractNativeReference;
@@ -54,6 +55,7 @@ final class StoreOptions implements AutoCloseable {
                 .setParanoidChecks(true)
                 // Preallocation would take the last free blocks of a nearly full disk.
                 .setAllowFAllocate(false)
+                .setMaxManifestFileSize(RocksLibrary.MANIFEST_BYTES)
                 .setAtomicFlush(true)
                 .setDbWriteBufferSize(memory.writeBufferBytes())
                 .setMaxBackgroundJobs(2)

@@ -18,6 +18,12 @@ import org.rocksdb.util.Environment;
  */
 public final class RocksLibrary {
 
+    /**
+     * The size above which RocksDB rewrites a MANIFEST file that mostly lists deleted files. With the default, the file
+     * grows to 1 GiB, and each checkpoint copies it.
+     */
+    public static final long MANIFEST_BYTES = 1 << 20;
+
     private static volatile boolean loaded;
 
     private RocksLibrary() {}

@@ -1,5 +1,6 @@
 package flare.data.pack;
 
+import flare.testing.RocksOptions;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -46,6 +47,13 @@ class RocksRowsTest {
         List<String> found = new ArrayList<>();
         rows.scan(from, to, (key, value) -> found.add(Arrays.toString(key) + Arrays.toString(value)));
         return found;
+    }
+
+    @Test
+    void manifestIsRolledOverWhileItIsSmall() throws Exception {
+        source().open().close();
+
+        assertThat(RocksOptions.of(directory.resolve("index"))).contains("max_manifest_file_size=1048576");
     }
 
     @Test

@@ -1,5 +1,6 @@
 package flare.metadata.rows;
 
+import flare.testing.RocksOptions;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -44,6 +45,14 @@ class StoreFlushTest {
                     .ignoreExceptions()
                     .untilAsserted(() -> assertThat(appliedOnDisk(live)).isEqualTo(Store.MAX_ENTRIES_IN_MEMORY));
         }
+    }
+
+    /** Each flush extends the MANIFEST file, and each snapshot copies that file while writes wait. */
+    @Test
+    void manifestIsRolledOverWhileItIsSmall() throws Exception {
+        Store.open(directory, MEMORY).close();
+
+        assertThat(RocksOptions.of(directory)).contains("max_manifest_file_size=1048576");
     }
 
     @Test
