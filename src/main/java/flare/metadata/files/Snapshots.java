@@ -72,8 +72,6 @@ public final class Snapshots implements StateMachineStorage {
     private volatile boolean restoring;
     private volatile @Nullable Snapshot latest;
     private volatile @Nullable SnapshotInfo latestInfo;
-    /** The transfer directories that existed at the last snapshot installation. The next installation deletes them. */
-    private List<Path> staleTransfers = List.of();
 
     private String rereadUpTo = "";
 
@@ -183,19 +181,14 @@ public final class Snapshots implements StateMachineStorage {
     }
 
     /**
-     * Syncs a received snapshot to disk, because Ratis 3.3.0 would install it and purge the log without a sync. Also
-     * deletes files left over from the last installation. Fails while the previous snapshot is still being restored,
-     * because the new installation would delete that snapshot's files.
+     * Syncs a received snapshot to disk, because Ratis 3.3.0 would install it and purge the log without a sync. Fails
+     * while the previous snapshot is still being restored, because the new installation would delete that snapshot's
+     * files.
      */
     public void syncIncoming() throws IOException {
         rejectIfRestoring();
-        for (Path transfer : staleTransfers) {
-            DurableFiles.deleteTree(transfer);
-        }
-        Path transfers = Objects.requireNonNull(incoming);
-        DurableFiles.syncTree(transfers);
+        DurableFiles.syncTree(Objects.requireNonNull(incoming));
         rejectIfRestoring();
-        staleTransfers = children(transfers, "");
     }
 
     public void restoring(boolean on) {

@@ -122,25 +122,6 @@ class SnapshotsTest {
         assertThat(ledger()).hasSize(1);
     }
 
-    @Test
-    void anInstallationDeletesOnlyTransfersFromBeforeThePreviousOne() throws Exception {
-        Path directory = Files.createDirectory(root.resolve("group"));
-        Path transfers = directory.resolve("tmp");
-        Snapshots snapshots = new Snapshots();
-        snapshots.init(RaftStorage.newBuilder()
-                .setDirectory(directory.toFile())
-                .setOption(RaftStorage.StartupOption.FORMAT)
-                .setLogCorruptionPolicy(CorruptionPolicy.EXCEPTION)
-                .setStorageFreeSpaceMin(SizeInBytes.valueOf(0))
-                .build());
-        plant(transfers.resolve("snapshot-aborted").resolve("snapshot.1_9"));
-        snapshots.syncIncoming();
-        plant(transfers.resolve("snapshot-next").resolve("snapshot.1_20"));
-        snapshots.syncIncoming();
-
-        assertThat(transfers).isDirectoryNotContaining("glob:**aborted").isDirectoryContaining("glob:**next");
-    }
-
     /** Ratis first moves the old snapshots aside. */
     @Test
     void aCrashBetweenTheStepsOfAnInstallationLosesNoSnapshot() throws Exception {
