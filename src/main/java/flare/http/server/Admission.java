@@ -1,5 +1,6 @@
 package flare.http.server;
 
+import java.time.Duration;
 import flare.util.memory.MemoryBudget;
 import flare.util.memory.MemoryBudget.Reservation;
 import java.util.Optional;
@@ -21,6 +22,9 @@ final class Admission {
 
     /** The number of connections over the limit that get an error response. The rest wait in the TCP backlog. */
     static final int MAX_REJECTING = 64;
+
+    /** The time in which a connection over the limit must begin its request, so that it cannot block the backlog. */
+    static final Duration REJECTED_SILENCE = Duration.ofSeconds(1);
 
     private final int maxConnections;
     private final MemoryBudget heap;

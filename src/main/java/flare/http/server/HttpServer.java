@@ -1,5 +1,8 @@
 package flare.http.server;
 
+import org.slf4j.LoggerFactory;
+import org.slf4j.Logger;
+import flare.telemetry.LogMarkers;
 import flare.http.socket.Listener;
 import flare.http.socket.SocketConnection;
 import flare.http.tls.PortTls;
@@ -76,6 +79,7 @@ public final class HttpServer {
      */
     private static final int IDLE_TIMEOUTS_PER_WRITE_TIMEOUT = 4;
 
+    private static final Logger LOG = LoggerFactory.getLogger(HttpServer.class);
     private static final Duration DRAIN_POLL = Duration.ofMillis(20);
 
     private final ActorSystem<?> system;
@@ -245,11 +249,15 @@ public final class HttpServer {
             SocketConnection connection,
             Function<HttpRequest, CompletionStage<HttpResponse>> handler) {
         OpenConnections.Connection opened = port.open().add(port.admission().reserve(), connection);
-        RequestGuard guard = new RequestGuard(
-                port.drain(),
-                port.timeouts().head(),
-                port.admission().rejectionReason(port.open().count()));
+        Optional<String> rejection = port.admission().rejectionReason(port.open().count());
+        RequestGuard guard = new RequestGuard(port.drain(), port.timeouts().head(), rejection);
         system.executionContext().execute(() -> {
+            rejection.ifPresent(reason -> LOG.warn(
+                    LogMarkers.REPEATING,
+                    "Rejecting new connections with 503 ({} open, at most {} allowed): {}",
+                    port.open().count(),
+                    port.limits().maxConnections(),
+                    reason));
             try {
                 connectionGraph(port, guard, connection, opened, handler)
                         .run(materializer)
@@ -304,7 +312,8 @@ public final class HttpServer {
             AtomicReference<Optional<SSLEngine>> engine) {
         Flow<ByteString, ByteString, NotUsed> inbound = Flow.of(ByteString.class)
                 .via(port.killSwitch().flow())
-                .initialTimeout(port.limits().firstByteTimeout());
+                .initialTimeout(
+                        guard.isOverloaded() ? Admission.REJECTED_SILENCE : port.limits().firstByteTimeout());
         // Both directions need the kill switch, because either one may already have completed.
         Flow<ByteString, ByteString, NotUsed> outbound =
                 opened.outbound().via(port.killSwitch().flow());

@@ -58,6 +58,11 @@ public final class RequestGuard extends GraphStage<FlowShape<ByteString, ByteStr
         this.overload = overload;
     }
 
+    /** Returns true if the connection's first request will be rejected. */
+    boolean isOverloaded() {
+        return overload.isPresent();
+    }
+
     @Override
     public FlowShape<ByteString, ByteString> shape() {
         return shape;

@@ -1,5 +1,6 @@
 package flare.http.server;
 
+import java.util.ArrayList;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -361,6 +362,31 @@ final class HttpServerTest {
             first.getOutputStream().write(request.getBytes(StandardCharsets.ISO_8859_1));
             assertTrue(ascii(first.getInputStream()).startsWith("HTTP/1.1 200"));
         } finally {
+            server.stop(LIMIT).toCompletableFuture().get(5, TimeUnit.SECONDS);
+        }
+    }
+
+    @Test
+    void silentConnectionsOverTheLimitDoNotBlockTheRejectionOfOthers() throws Exception {
+        HttpServer server = server(
+                new HttpServer.Limits(1, LIMIT.multipliedBy(10)), new HttpServer.PortTimeouts(LIMIT, Duration.ZERO));
+        mayRespond.complete(Done.getInstance());
+        String request = "GET /a HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n";
+        List<Socket> silent = new ArrayList<>();
+        try (Socket admitted = connect(server, "")) {
+            while (silent.size() < Admission.MAX_REJECTING) {
+                silent.add(connect(server, ""));
+            }
+            try (Socket late = connect(server, request)) {
+                String response = ascii(late.getInputStream());
+                assertTrue(response.startsWith("HTTP/1.1 503"), response);
+            }
+            admitted.getOutputStream().write(request.getBytes(StandardCharsets.ISO_8859_1));
+            assertTrue(ascii(admitted.getInputStream()).startsWith("HTTP/1.1 200"));
+        } finally {
+            for (Socket socket : silent) {
+                socket.close();
+            }
             server.stop(LIMIT).toCompletableFuture().get(5, TimeUnit.SECONDS);
         }
     }
