@@ -73,8 +73,23 @@ public final class EntryBatch implements RowReader, AutoCloseable {
         return store.scan(batch, family, from, to);
     }
 
+    @Override
+    public byte @Nullable [] firstVersion(byte[] prefix) {
+        byte[] from = store.rowCache.firstVersion(prefix);
+        try (RowScan scan = scan(Family.VERSION, from, Keys.prefixEnd(prefix))) {
+            if (!scan.next()) {
+                return null;
+            }
+            store.rowCache.setFirstVersion(prefix, scan.key());
+            return scan.value();
+        }
+    }
+
     public void put(Family family, byte[] key, byte[] value) {
         changed.add(family);
+        if (family == Family.VERSION) {
+            store.rowCache.onVersionWritten(key);
+        }
         store.rowCache.invalidate(family, key);
         try {
             batch.put(store.writeHandle(family), key, value);

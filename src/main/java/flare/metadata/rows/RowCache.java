@@ -1,5 +1,6 @@
 package flare.metadata.rows;
 
+import java.util.Arrays;
 import java.nio.ByteBuffer;
 import java.util.EnumSet;
 import java.util.HashMap;
@@ -13,6 +14,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * The decoded rows that almost every log entry reads, such as nodes and counters. It includes the writes of the open
  * {@link EntryBatch}, so it must be cleared if that batch is not written. Only the writer thread uses it.
+ *
+ * <p>It also remembers where the noncurrent versions of recently scanned keys begin. Otherwise, deleting the versions of a
+ * key from the newest to the oldest would scan the tombstones of all earlier deletions each time.
  */
 final class RowCache {
 
@@ -25,6 +29,9 @@ final class RowCache {
 
     /** An empty value means that the row does not exist. */
     private final Map<Key, Optional<MessageLite>> rows = new HashMap<>();
+
+    /** Maps the prefix of a key's versions to a row key. No row with that prefix exists before that row key. */
+    private final Map<ByteBuffer, byte[]> firstVersions = new HashMap<>();
 
     @SuppressWarnings("unchecked") // A key always holds rows of the same type.
     <T> @Nullable T get(Family family, byte[] key, Supplier<@Nullable T> load) {
@@ -55,7 +62,25 @@ final class RowCache {
         }
     }
 
+    byte[] firstVersion(byte[] prefix) {
+        return firstVersions.getOrDefault(ByteBuffer.wrap(prefix), prefix);
+    }
+
+    void setFirstVersion(byte[] prefix, byte[] rowKey) {
+        if (firstVersions.size() >= MAX_ROWS) {
+            firstVersions.clear();
+        }
+        firstVersions.put(ByteBuffer.wrap(prefix), rowKey);
+    }
+
+    void onVersionWritten(byte[] rowKey) {
+        firstVersions.computeIfPresent(
+                ByteBuffer.wrap(rowKey, 0, rowKey.length - Long.BYTES),
+                (prefix, first) -> Arrays.compareUnsigned(rowKey, first) < 0 ? rowKey : first);
+    }
+
     void clear() {
+        firstVersions.clear();
         rows.clear();
     }
 }

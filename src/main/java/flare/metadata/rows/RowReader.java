@@ -17,6 +17,13 @@ public interface RowReader {
         return row == null ? null : EntryBatch.parse(family, row, parser);
     }
 
+    /** Returns the first row in the column family VERSION that has a prefix from {@link Keys#versions}, or null. */
+    default byte @Nullable [] firstVersion(byte[] prefix) {
+        try (RowScan scan = scan(Family.VERSION, prefix, Keys.prefixEnd(prefix))) {
+            return scan.next() ? scan.value() : null;
+        }
+    }
+
     default long count(Family family) {
         long count = 0;
         try (RowScan scan = scan(family, Keys.FIRST, Keys.LAST)) {

@@ -50,10 +50,7 @@ public final class VersionRows {
     /** Returns the key's newest row in the column family VERSION. */
     @Nullable
     public ObjectRow newestOlder(BucketId bucket, ObjectKey key) {
-        byte[] from = Keys.versions(bucket, key.bytes());
-        try (RowScan scan = rows.scan(Family.VERSION, from, Keys.prefixEnd(from))) {
-            return scan.next() ? parse(Family.VERSION, scan.value()) : null;
-        }
+        return parse(Family.VERSION, rows.firstVersion(Keys.versions(bucket, key.bytes())));
     }
 
     @Nullable
@@ -77,12 +74,14 @@ public final class VersionRows {
     /** Returns the next newer version, or null for the newest. */
     @Nullable
     public ObjectRow successor(BucketId bucket, ObjectKey key, long number) {
-        byte[] prefix = Keys.versions(bucket, key.bytes());
-        try (RowScan scan = rows.scan(Family.VERSION, prefix, Keys.prefixEnd(prefix))) {
-            boolean found = scan.seekBefore(Keys.version(bucket, key.bytes(), number))
-                    && Arrays.compareUnsigned(scan.key(), prefix) > 0;
-            if (found) {
-                return parse(Family.VERSION, scan.value());
+        // Without a newer row to stop at, the backward scan would cross the tombstones of all newer versions.
+        ObjectRow first = newestOlder(bucket, key);
+        if (first != null && first.getVersion() > number) {
+            byte[] prefix = Keys.versions(bucket, key.bytes());
+            try (RowScan scan = rows.scan(Family.VERSION, prefix, Keys.prefixEnd(prefix))) {
+                return scan.seekBefore(Keys.version(bucket, key.bytes(), number))
+                        ? parse(Family.VERSION, scan.value())
+                        : first;
             }
         }
         ObjectRow current = current(bucket, key);

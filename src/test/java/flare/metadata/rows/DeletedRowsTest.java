@@ -1,5 +1,17 @@
 package flare.metadata.rows;
 
+import org.rocksdb.PerfLevel;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.ParameterizedTest;
+import java.util.Optional;
+import java.util.Deque;
+import java.util.ArrayDeque;
+import flare.model.lifecycle.LifecycleRules;
+import flare.model.lifecycle.LifecycleRule;
+import flare.model.VersionId;
+import flare.model.ObjectInfo;
+import flare.model.Deletion;
+import flare.metadata.FeatureLevel;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -38,6 +50,14 @@ class DeletedRowsTest {
     /** Allows for tombstones in the memtable, and for files that have too few tombstones to trigger a compaction. */
     private static final long BOUND = 2 * Store.MAX_DELETES_IN_MEMORY;
 
+    private static final LifecycleRules RULES = new LifecycleRules(List.of(new LifecycleRule(
+            "all",
+            true,
+            LifecycleRule.Filter.prefix(""),
+            Optional.of(LifecycleRule.Expiration.afterDays(1)),
+            Optional.empty(),
+            Optional.empty())));
+
     @TempDir
     Path directory;
 
@@ -55,6 +75,53 @@ class DeletedRowsTest {
                     .ignoreException(RocksDBException.class)
                     .until(() -> store.deletesInMemory(Family.OBJECT) + deletesInFiles() <= BOUND);
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, false", "true, false", "false, true", "true, true"})
+    void deletingVersionsNewestFirstDoesNotRescanTheDeletedOnes(boolean markers, boolean lifecycle) throws Exception {
+        int versions = 500;
+        try (RocksState state = RocksState.open(directory.resolve("state"), new StoreMemory(64 << 20, 8 << 20));
+                RocksDB counters = RocksDB.open(directory.resolve("counters").toString())) {
+            apply(state, new Command.InitCluster(new UUID(1, 1), new ClusterSettings(1, 1 << 20, "x")));
+            apply(state, new Command.OpenSession(new UUID(2, 2), Optional.empty()));
+            for (int level = 2; level <= FeatureLevel.SUPPORTED; level++) {
+                apply(state, new Command.RaiseFeatureLevel(level));
+            }
+            apply(state, new Command.SetVersioning(BUCKET, true));
+            if (lifecycle) {
+                apply(state, new Command.SetLifecycle(BUCKET, Optional.of(RULES)));
+            }
+            Deque<VersionId> newestFirst = new ArrayDeque<>();
+            while (newestFirst.size() < versions) {
+                newestFirst.push(((ObjectInfo) apply(state, put(0))).versionId());
+                if (markers) {
+                    Deletion marker =
+                            (Deletion) apply(state, new Command.DeleteObject(BUCKET, key(0), WriteCondition.NONE));
+                    newestFirst.push(marker.versionId().orElseThrow());
+                }
+            }
+
+            // The counters belong to the thread, not to one database.
+            counters.setPerfLevel(PerfLevel.ENABLE_COUNT);
+            counters.getPerfContext().reset();
+            for (VersionId version : newestFirst) {
+                Deletion deletion = (Deletion) apply(
+                        state,
+                        new Command.DeleteObject(
+                                BUCKET, key(0), Optional.of(version), WriteCondition.NONE, false, Optional.empty()));
+                assertThat(deletion.removed()).isTrue();
+            }
+
+            assertThat(counters.getPerfContext().getInternalDeleteSkippedCount())
+                    .isBetween(1L, 10L * versions);
+        }
+    }
+
+    private Object apply(RocksState state, Command<?> command) throws Exception {
+        List<Outcome> outcomes = state.apply(new Position(1, ++index), 1, List.of(new Envelope(0, 0, 0, command)));
+        assertThat(outcomes).allMatch(Outcome.Accepted.class::isInstance);
+        return ((Outcome.Accepted) outcomes.get(0)).value();
     }
 
     private void each(RocksState state, Store store, IntFunction<Command<?>> command) throws Exception {
