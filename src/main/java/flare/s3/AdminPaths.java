@@ -35,6 +35,7 @@ public final class AdminPaths {
             Map.entry("kms/.*", "flare encryption key"),
             Map.entry("revoke-tokens/.*", "flare user end-sessions"),
             Map.entry("(import|export)-iam.*", "flare apply"),
+            Map.entry("(import|export)-bucket-metadata", "flare apply"),
             Map.entry(".*polic.*", "flare policy"),
             Map.entry(".*(service-account|access-key).*", "flare user key"),
             Map.entry(".*group.*", "flare group"),
@@ -63,11 +64,16 @@ public final class AdminPaths {
 
     /** Returns false if a request that {@link #matches} is for an object in the bucket {@code minio}. */
     CompletionStage<Boolean> isAdminRequest(Headers headers) {
-        if (headers.first("user-agent").orElse("").contains(ADMIN_CLIENT)
+        if (isGoClient(headers)
                 || headers.first("authorization").orElse("").contains(EMPTY_REGION)) {
             return CompletableFuture.completedFuture(true);
         }
         return buckets.find(BUCKET).thenApply(Optional::isEmpty);
+    }
+
+    /** Returns true for {@code mc} and other programs that use MinIO's admin library for Go. */
+    public static boolean isGoClient(Headers headers) {
+        return headers.first("user-agent").orElse("").contains(ADMIN_CLIENT);
     }
 
     /** Returns the error for every call while the API is turned off. */

@@ -21,7 +21,7 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
  * An authorized request with its body.
  *
  * @param administrator false if the caller may only manage their own access keys
- * @param secret the caller's secret key, which encrypts the bodies that contain secrets
+ * @param cipher encrypts the bodies that contain secrets with the caller's secret key
  * @param requireAdministrator checks the credentials again, and fails unless they still belong to an administrator
  */
 record AdminRequest(
@@ -29,8 +29,7 @@ record AdminRequest(
         Principal caller,
         boolean administrator,
         byte[] body,
-        SecretKey secret,
-        BodyCipher cipher,
+        BodyCipher.Call cipher,
         Supplier<CompletionStage<?>> requireAdministrator) {
 
     /** Returns the caller's user name, or empty for root. */
@@ -62,11 +61,11 @@ record AdminRequest(
     }
 
     CompletionStage<Fields> decryptFields() {
-        return cipher.decrypt(body, secret).thenApply(Fields::parse);
+        return cipher.decrypt(body).thenApply(Fields::parse);
     }
 
     CompletionStage<HttpResponse> respondEncrypted(JsonNode json) {
-        return cipher.encrypt(Json.bytes(json), secret)
+        return cipher.encrypt(Json.bytes(json))
                 .thenApply(bytes -> HttpResponse.create()
                         .withEntity(HttpEntities.create(ContentTypes.APPLICATION_OCTET_STREAM, bytes)));
     }

@@ -1,5 +1,7 @@
 package flare.admin.minio;
 
+import java.util.function.Supplier;
+import java.util.Optional;
 import flare.auth.sigv4.SecretKey;
 import flare.model.ByteSize;
 import flare.model.Fault;
@@ -48,25 +50,57 @@ final class BodyCipher {
         this.heap = heap;
     }
 
-    CompletionStage<byte[]> encrypt(byte[] plain, SecretKey secret) {
-        return CompletableFuture.supplyAsync(() -> EncryptedBody.encrypt(plain, secret, random), thread);
+    /** @param readsPbkdf2 true if the client can decrypt the format that needs no memory */
+    Call forCall(SecretKey secret, boolean readsPbkdf2) {
+        return new Call(secret, readsPbkdf2);
     }
 
-    /** Fails with SLOW_DOWN if other requests hold the memory. MinIO's clients then retry. */
-    CompletionStage<byte[]> decrypt(byte[] body, SecretKey secret) {
-        return CompletableFuture.supplyAsync(() -> decryptWithinBudget(body, secret), thread);
+    /**
+     * The cipher of one call. Its stages fail with SLOW_DOWN if other requests hold the memory, and MinIO's clients then
+     * retry. A response reuses the key of an encrypted request, so it cannot fail after the call has made its change.
+     */
+    final class Call {
+
+        private final SecretKey secret;
+        private final boolean readsPbkdf2;
+        private volatile Optional<EncryptedBody> requestKey = Optional.empty();
+
+        private Call(SecretKey secret, boolean readsPbkdf2) {
+            this.secret = secret;
+            this.readsPbkdf2 = readsPbkdf2;
+        }
+
+        CompletionStage<byte[]> decrypt(byte[] body) {
+            return CompletableFuture.supplyAsync(
+                    () -> {
+                        EncryptedBody.requireFormat(body);
+                        EncryptedBody key =
+                                derive(EncryptedBody.needsArgon2(body), () -> EncryptedBody.keyOf(body, secret));
+                        requestKey = Optional.of(key);
+                        return key.decrypt(body);
+                    },
+                    thread);
+        }
+
+        CompletionStage<byte[]> encrypt(byte[] plain) {
+            return CompletableFuture.supplyAsync(
+                    () -> requestKey.orElseGet(this::newKey).encrypt(plain, random), thread);
+        }
+
+        private EncryptedBody newKey() {
+            return derive(!readsPbkdf2, () -> EncryptedBody.newKey(!readsPbkdf2, secret, random));
+        }
     }
 
-    private byte[] decryptWithinBudget(byte[] body, SecretKey secret) {
-        EncryptedBody.requireFormat(body);
-        Reservation memory = EncryptedBody.needsArgon2(body) ? reserveForArgon2() : budget.reserve(0);
+    private EncryptedBody derive(boolean argon2, Supplier<EncryptedBody> derivation) {
+        Reservation memory = argon2 ? reserveForArgon2() : budget.reserve(0);
         try (memory) {
-            return EncryptedBody.decrypt(body, secret);
+            return derivation.get();
         }
     }
 
     private Reservation reserveForArgon2() {
-        String need = "Decrypting this request needs " + new ByteSize(Argon2.HEAP_BYTES).format() + " of memory";
+        String need = "The encryption of this call needs " + new ByteSize(Argon2.HEAP_BYTES).format() + " of memory";
         if (heap.bytes() < MIN_HEAP.bytes()) {
             throw new FlareException(
                     Fault.NOT_IMPLEMENTED,

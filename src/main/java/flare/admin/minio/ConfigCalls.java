@@ -34,7 +34,7 @@ record ConfigCalls(MinioAdminApi.Backend backend, MinioBehavior minio) {
             AdminResponses.OK.addHeader(RawHeader.create("x-minio-config-applied", "true"));
 
     CompletionStage<HttpResponse> set(AdminRequest request) {
-        return request.cipher().decrypt(request.body(), request.secret()).thenCompose(text -> {
+        return request.cipher().decrypt(request.body()).thenCompose(text -> {
             try {
                 return set(MinioConfigLine.parse(new String(text, StandardCharsets.UTF_8)))
                         .thenApply(done -> APPLIED);

@@ -39,16 +39,31 @@ final class EncryptedBody {
     private static final byte ARGON2_CHACHA = 1;
     private static final byte PBKDF2_AES = 2;
 
-    private final FragmentCipher cipher;
+    /** The salt and the algorithm, which determine the key. */
+    private final byte[] prefix;
+
+    private final byte[] key;
 
     private EncryptedBody(byte[] header, SecretKey secret) {
         byte[] salt = Arrays.copyOf(header, SALT_BYTES);
         boolean argon2 = needsArgon2(header);
-        this.cipher = new FragmentCipher(
-                header[SALT_BYTES] == ARGON2_CHACHA ? FragmentCipher.Algorithm.CHACHA : FragmentCipher.Algorithm.AES,
-                secret.deriveKey(
-                        password -> argon2 ? Argon2.deriveKey(password, salt, KEY_BYTES) : pbkdf2(password, salt)),
-                Arrays.copyOfRange(header, SALT_BYTES + 1, HEADER_BYTES));
+        this.prefix = Arrays.copyOf(header, SALT_BYTES + 1);
+        this.key = secret.deriveKey(
+                password -> argon2 ? Argon2.deriveKey(password, salt, KEY_BYTES) : pbkdf2(password, salt));
+    }
+
+    /** Derives the key of a body. Throws INVALID_REQUEST if the body is malformed. */
+    static EncryptedBody keyOf(byte[] body, SecretKey secret) {
+        requireFormat(body);
+        return new EncryptedBody(body, secret);
+    }
+
+    /** Derives a key with a new salt. All clients can read Argon2id. PBKDF2 needs no memory. */
+    static EncryptedBody newKey(boolean argon2, SecretKey secret, Random random) {
+        byte[] prefix = new byte[SALT_BYTES + 1];
+        random.nextBytes(prefix);
+        prefix[SALT_BYTES] = argon2 ? ARGON2_AES : PBKDF2_AES;
+        return new EncryptedBody(prefix, secret);
     }
 
     /** Throws INVALID_REQUEST unless the body has this format. */
@@ -62,39 +77,46 @@ final class EncryptedBody {
         return body[SALT_BYTES] == ARGON2_AES || body[SALT_BYTES] == ARGON2_CHACHA;
     }
 
-    /** Throws INVALID_REQUEST if the body is malformed, was changed or was encrypted with another secret key. */
-    static byte[] decrypt(byte[] body, SecretKey secret) {
-        requireFormat(body);
+    /** Throws INVALID_REQUEST if the body was changed or was encrypted with another secret key. */
+    byte[] decrypt(byte[] body) {
+        FragmentCipher cipher = cipher(Arrays.copyOfRange(body, prefix.length, HEADER_BYTES));
         byte[] fragments = Arrays.copyOfRange(body, HEADER_BYTES, body.length);
-        return new EncryptedBody(body, secret).transform(Cipher.DECRYPT_MODE, fragments, FRAGMENT_BYTES + TAG_BYTES);
+        return transform(cipher, Cipher.DECRYPT_MODE, fragments, FRAGMENT_BYTES + TAG_BYTES);
     }
 
-    /** Encrypts with PBKDF2, which every client accepts and which needs no memory. */
-    static byte[] encrypt(byte[] plain, SecretKey secret, Random random) {
-        byte[] header = new byte[HEADER_BYTES];
-        random.nextBytes(header);
-        header[SALT_BYTES] = PBKDF2_AES;
-        byte[] fragments = new EncryptedBody(header, secret).transform(Cipher.ENCRYPT_MODE, plain, FRAGMENT_BYTES);
+    /** Encrypts with a new nonce, so that the key of a request can also encrypt its response. */
+    byte[] encrypt(byte[] plain, Random random) {
+        byte[] nonce = new byte[NONCE_BYTES];
+        random.nextBytes(nonce);
+        byte[] fragments = transform(cipher(nonce), Cipher.ENCRYPT_MODE, plain, FRAGMENT_BYTES);
         return ByteBuffer.allocate(HEADER_BYTES + fragments.length)
-                .put(header)
+                .put(prefix)
+                .put(nonce)
                 .put(fragments)
                 .array();
     }
 
-    private byte[] transform(int mode, byte[] input, int fragmentBytes) {
+    private FragmentCipher cipher(byte[] nonce) {
+        return new FragmentCipher(
+                prefix[SALT_BYTES] == ARGON2_CHACHA ? FragmentCipher.Algorithm.CHACHA : FragmentCipher.Algorithm.AES,
+                key,
+                nonce);
+    }
+
+    private static byte[] transform(FragmentCipher cipher, int mode, byte[] input, int fragmentBytes) {
         ByteArrayOutputStream output = new ByteArrayOutputStream();
         int offset = 0;
         int counter = 1;
         do {
             int end = Math.min(offset + fragmentBytes, input.length);
             output.writeBytes(
-                    transformFragment(mode, Arrays.copyOfRange(input, offset, end), counter++, end == input.length));
+                    transformFragment(cipher, mode, Arrays.copyOfRange(input, offset, end), counter++, end == input.length));
             offset = end;
         } while (offset < input.length);
         return output.toByteArray();
     }
 
-    private byte[] transformFragment(int mode, byte[] fragment, int counter, boolean isLast) {
+    private static byte[] transformFragment(FragmentCipher cipher, int mode, byte[] fragment, int counter, boolean isLast) {
         try {
             return cipher.transform(mode, fragment, counter, isLast);
         } catch (AEADBadTagException e) {

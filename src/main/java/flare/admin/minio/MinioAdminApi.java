@@ -133,8 +133,7 @@ public final class MinioAdminApi implements MinioAdminHandler {
                                 caller,
                                 administrator,
                                 bytes,
-                                sender.secret(),
-                                cipher,
+                                cipher.forCall(sender.secret(), AdminPaths.isGoClient(head.headers())),
                                 () -> requireAdministrator(sender, head))));
     }
 

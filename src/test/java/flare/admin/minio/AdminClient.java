@@ -1,5 +1,6 @@
 package flare.admin.minio;
 
+import java.util.HashMap;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -76,15 +77,24 @@ record AdminClient(URI server, String accessKey, String secret, Optional<String>
     }
 
     Response callEncrypted(String method, String call, String json) {
-        return send(signer(""), method, PREFIX + call, EncryptedBody.encrypt(quoted(json), key(), RANDOM));
+        return send(signer(""), method, PREFIX + call, EncryptedBody.newKey(false, key(), RANDOM).encrypt(quoted(json), RANDOM));
     }
 
     JsonNode decrypt(Response response) {
-        return parse(EncryptedBody.decrypt(response.ok().body(), key()));
+        byte[] body = response.ok().body();
+        return parse(EncryptedBody.keyOf(body, key()).decrypt(body));
     }
 
     JsonNode getEncrypted(String call) {
-        return decrypt(get(call));
+        return decrypt(getAs("MinIO (linux; amd64) madmin-go/3.0.70", call));
+    }
+
+    Response getAs(String userAgent, String call) {
+        WireRequest plain = wire("GET", PREFIX + call);
+        Map<String, List<String>> headers = new HashMap<>(plain.headers());
+        headers.put("user-agent", List.of(userAgent));
+        WireRequest request = new WireRequest("GET", plain.rawPath(), plain.rawQuery(), headers);
+        return send(signer("").sign(request, Payload.of(new byte[0]), Instant.now()), new byte[0]);
     }
 
     AdminClient addUser(String name, String... policies) {

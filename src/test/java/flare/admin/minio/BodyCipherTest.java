@@ -37,7 +37,7 @@ class BodyCipherTest {
     private final Random random = new Random(Seed.VALUE);
 
     private static byte[] decrypt(BodyCipher cipher, byte[] body) {
-        return cipher.decrypt(body, SECRET).toCompletableFuture().join();
+        return cipher.forCall(SECRET, true).decrypt(body).toCompletableFuture().join();
     }
 
     @ParameterizedTest
@@ -53,13 +53,30 @@ class BodyCipherTest {
     void decryptsWhatItEncrypts(int length) {
         byte[] plain = new byte[length];
         random.nextBytes(plain);
-        byte[] body = cipher.encrypt(plain, SECRET).toCompletableFuture().join();
+        byte[] body = cipher.forCall(SECRET, true).encrypt(plain).toCompletableFuture().join();
         assertThat(decrypt(cipher, body)).isEqualTo(plain);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {FROM_MC_WITH_AES, FROM_MC_WITH_CHACHA})
+    void responseHasTheFormatOfItsRequestAndNeedsNoMemory(String encoded) {
+        byte[] request = Base64.getDecoder().decode(encoded);
+        byte[] plain = "the new secret key".getBytes(UTF_8);
+        BodyCipher.Call call = cipher.forCall(SECRET, false);
+        call.decrypt(request).toCompletableFuture().join();
+
+        Reservation transfers = budget.reserve(ByteSize.mebibytes(50).bytes());
+        byte[] response = call.encrypt(plain).toCompletableFuture().join();
+        transfers.close();
+
+        assertThat(response[32]).as("algorithm").isEqualTo(request[32]);
+        assertThat(Arrays.copyOfRange(response, 33, 41)).as("nonce").isNotEqualTo(Arrays.copyOfRange(request, 33, 41));
+        assertThat(decrypt(cipher, response)).isEqualTo(plain);
     }
 
     @Test
     void rejectsChangedAndTruncatedBodies() {
-        byte[] body = EncryptedBody.encrypt(new byte[20_000], SECRET, random);
+        byte[] body = EncryptedBody.newKey(false, SECRET, random).encrypt(new byte[20_000], random);
         int firstFragmentEnd = 41 + 16_384 + 16;
         for (int length : new int[] {0, 41, 57, firstFragmentEnd, firstFragmentEnd + 1, body.length - 1}) {
             assertThatThrownBy(() -> decrypt(cipher, Arrays.copyOf(body, length)))
