@@ -34,6 +34,10 @@ public final class MinioHealth implements Function<HttpRequest, CompletionStage<
     private static final Pattern MAINTENANCE = Pattern.compile("(^|&)maintenance=true(&|$)");
     private static final Duration METRICS_MAX_AGE = Duration.ofSeconds(1);
     private static final Set<HttpMethod> METHODS = Set.of(HttpMethods.GET, HttpMethods.HEAD);
+    private static final HttpResponse NO_TOKENS = HttpResponse.create()
+            .withStatus(501)
+            .withEntity("This server is Flare, which does not support the tokens of `mc admin prometheus generate`."
+                    + " Scrape /metrics on the admin port instead (docs/monitoring.md).\n");
 
     /** The sources of the reasons why this process cannot store an object, and why it should receive no requests. */
     public record Checks(
@@ -68,6 +72,11 @@ public final class MinioHealth implements Function<HttpRequest, CompletionStage<
         }
         Matcher health = TARGET.matcher(target);
         String query = health.matches() && health.group("query") != null ? health.group("query") : "";
+        String authorization = Headers.of(request.getHeaders()).first("authorization").orElse("");
+        if (health.matches() && health.group("check") == null && authorization.startsWith("Bearer ")) {
+            request.discardEntityBytes(materializer);
+            return metrics.isPresent() ? recentMetrics() : CompletableFuture.completedStage(NO_TOKENS);
+        }
         if (!health.matches()
                 || (health.group("check") == null ? metrics : checks).isEmpty()
                 || Headers.of(request.getHeaders()).has("authorization")

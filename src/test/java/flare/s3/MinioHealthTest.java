@@ -62,6 +62,13 @@ class MinioHealthTest {
                 .containsOnly(FROM_S3);
     }
 
+    @Test
+    void scrapeWithMinioTokenIsReportedAsUnsupported() {
+        HttpRequest scrape = HttpRequest.GET("/").addHeader(RawHeader.create("Authorization", "Bearer a.b.c"));
+
+        assertThat(status(scrape, "/minio/v2/metrics/cluster")).isEqualTo(501);
+    }
+
     private CompletionStage<List<String>> pass() {
         return CompletableFuture.completedFuture(List.of());
     }

@@ -58,6 +58,7 @@ record AdminCall(
                 new AdminCall("PUT", "set-config-kv", false, config::set),
                 new AdminCall("POST", "service", false, config::service),
                 new AdminCall("GET", "trace", false, trace::stream),
+                new AdminCall("GET", "datausageinfo", false, request -> server.dataUsage()),
                 new AdminCall("GET", "info", false, server::info));
     }
 

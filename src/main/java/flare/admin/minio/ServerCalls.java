@@ -1,5 +1,6 @@
 package flare.admin.minio;
 
+import flare.admin.json.NodeStatus;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import flare.admin.SpaceAdministration;
 import flare.admin.events.TargetAdministration;
@@ -17,7 +18,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.ToLongFunction;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 
-/** The calls of {@code mc admin info} and {@code mc quota}. */
+/** The calls of {@code mc admin info}, {@code mc stat} and {@code mc quota}. */
 final class ServerCalls {
 
     private final SpaceAdministration space;
@@ -34,8 +35,12 @@ final class ServerCalls {
         this.started = clock.instant();
     }
 
-    /** Describes this server and the stored data. MinIO's pools and drives have no equivalent. */
+    /** Describes this server and the stored data. The data nodes of the whole store are listed as this server's drives. */
     CompletionStage<HttpResponse> info(AdminRequest request) {
+        return space.disks().thenCompose(disks -> info(request, disks));
+    }
+
+    private CompletionStage<HttpResponse> info(AdminRequest request, SpaceAdministration.Disks disks) {
         return space.allBuckets().thenCombine(targets.list(), (buckets, listed) -> {
             ObjectNode info = AdminResponses.object().put("mode", "online").put("region", region);
             info.set(
@@ -46,7 +51,8 @@ final class ServerCalls {
                             .toList()));
             info.putObject("buckets").put("count", buckets.size());
             info.putObject("objects").put("count", sum(buckets, BucketSpace::objects));
-            info.putObject("usage").put("size", sum(buckets, bucket -> bucket.bytes() + bucket.olderBytes()));
+            info.putObject("usage").put("size", sum(buckets, ServerCalls::size));
+            info.set("backend", backend(disks));
             info.putArray("servers")
                     .addObject()
                     .put("state", "online")
@@ -54,9 +60,64 @@ final class ServerCalls {
                             "endpoint",
                             request.head().headers().first(GuardHeaders.HOST).orElse(""))
                     .put("uptime", Duration.between(started, clock.instant()).toSeconds())
-                    .put("version", "Flare " + BuildInfo.version());
+                    .put("version", "Flare " + BuildInfo.version())
+                    .putArray("drives")
+                    .addAll(disks.nodes().stream().map(ServerCalls::drive).toList());
             return AdminResponses.json(info);
         });
+    }
+
+    /** Lists no erasure sets, because Flare has none. mc looks up the size of each drive's pool. */
+    private static ObjectNode backend(SpaceAdministration.Disks disks) {
+        long online = disks.nodes().stream().filter(ServerCalls::isOnline).count();
+        ObjectNode backend = AdminResponses.object()
+                .put("backendType", "Erasure")
+                .put("onlineDisks", online)
+                .put("offlineDisks", disks.nodes().size() - online)
+                .put("standardSCParity", disks.redundancy());
+        backend.putArray("totalDrivesPerSet").add(disks.nodes().size());
+        return backend;
+    }
+
+    private static ObjectNode drive(NodeStatus node) {
+        long total = Math.max(0, node.totalBytes());
+        long free = Math.max(0, node.freeBytes());
+        return AdminResponses.object()
+                .put("endpoint", node.url())
+                .put("path", node.directory())
+                .put("uuid", node.uuid())
+                .put("state", isOnline(node) ? "ok" : "offline")
+                .put("totalspace", total)
+                .put("usedspace", total - free)
+                .put("availspace", free);
+    }
+
+    /** A full or draining node works, although it accepts no new copies. */
+    private static boolean isOnline(NodeStatus node) {
+        return !SpaceAdministration.isUnavailable(node);
+    }
+
+    /** Counts delete markers as versions. */
+    CompletionStage<HttpResponse> dataUsage() {
+        return space.allBuckets().thenApply(buckets -> {
+            ObjectNode usage = AdminResponses.object()
+                    // 'flare import' must not take this server for MinIO.
+                    .put("flareVersion", BuildInfo.version())
+                    .put("lastUpdate", clock.instant().toString())
+                    .put("bucketsCount", buckets.size())
+                    .put("objectsCount", sum(buckets, BucketSpace::objects))
+                    .put("objectsTotalSize", sum(buckets, ServerCalls::size));
+            ObjectNode byName = usage.putObject("bucketsUsageInfo");
+            buckets.forEach(bucket -> byName.putObject(bucket.name())
+                    .put("size", size(bucket))
+                    .put("objectsCount", bucket.objects())
+                    .put("versionsCount", bucket.objects() + bucket.olderVersions()));
+            return AdminResponses.json(usage);
+        });
+    }
+
+    private static long size(BucketSpace bucket) {
+        return bucket.bytes() + bucket.olderBytes();
     }
 
     private static long sum(List<BucketSpace> buckets, ToLongFunction<BucketSpace> value) {

@@ -41,7 +41,7 @@ final class MinioAdmin {
         JsonNode body = json(response);
         boolean isMinio = ownerId.equals(OWNER_ID)
                 || response.header("server").orElse("").startsWith("MinIO")
-                || body.has("bucketsCount")
+                || (body.has("bucketsCount") && !body.has("flareVersion"))
                 || (response.status() == 403 && body.has("Code") && body.has("Resource"));
         return isMinio ? Optional.of(new MinioAdmin(client, body)) : Optional.empty();
     }
