@@ -76,6 +76,7 @@ public final class FileChunkStore implements ChunkStore {
     private final ChunkRestores restores;
     private final DataSettings settings;
     private final AtomicLong names = new AtomicLong();
+    private final AtomicLong lastUrgentDeadBytes = new AtomicLong();
     private final AtomicBoolean measuring = new AtomicBoolean();
     /** Set when the store starts to open the packs. A failed attempt is not retried until housekeeping clears this. */
     private final AtomicBoolean opening = new AtomicBoolean();
@@ -334,11 +335,24 @@ public final class FileChunkStore implements ChunkStore {
     private DiskState diskState() {
         if (disk.failure().isEmpty()) {
             space.measure(threads);
+            // Overwrites can fill a small disk before the next periodic compaction.
+            copies.packs().filter(this::needsCompactionNow).ifPresent(this::compactNow);
         }
         if (disk.failure().isPresent()) {
             return DiskState.FAILED;
         }
         return space.isFull() ? DiskState.FULL : DiskState.OK;
+    }
+
+    /** Requires a change, so that dead copies that cannot be compacted do not cause a run at each health check. */
+    private boolean needsCompactionNow(Packs packs) {
+        long dead = packs.deadBytes();
+        return dead > 0 && space.isShortOf(dead) && lastUrgentDeadBytes.getAndSet(dead) != dead;
+    }
+
+    /** On a full disk, this includes the open packs, which no further write would close. */
+    private void compactNow(Packs packs) {
+        var unused = space.isFull() && !trash.isFullyHeld() ? packs.compactAll() : packs.compact();
     }
 
     @Override

@@ -17,7 +17,8 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Tracks free space. It measures periodically and subtracts the bytes written in between, so that admitting a write
- * needs no system call. When only the reserved space is left, it rejects writes and empties the trash.
+ * needs no system call. It empties the trash once that is larger than the space available for writes, and rejects writes
+ * when only the reserved space is left.
  *
  * <p>The stores of one process count each other's writes if they are on the same volume, as with {@code flare server DIR}.
  * If their directories have separate project quotas, this underestimates the free space until the next measurement.
@@ -96,7 +97,8 @@ final class SpaceGauge {
         return space.usable() < space.total() * LOW_SPACE_FRACTION;
     }
 
-    private boolean isShortOf(long bytes) {
+    /** Returns true if a write of this size would need reserved space. */
+    boolean isShortOf(long bytes) {
         // Read inFlightBytes first. ended() updates it last, so a concurrent write is counted at least once.
         long inFlight = inFlightOnVolume();
         Space space = space();
@@ -155,14 +157,14 @@ final class SpaceGauge {
         inFlightBytes.addAndGet(-bytes);
     }
 
-    /** Measures the free space and empties the trash if the disk is full. Does nothing if a measurement is running. */
+    /** Measures the free space and empties the trash if necessary. Does nothing if a measurement is running. */
     void measure() {
         if (!measuring.compareAndSet(false, true)) {
             return;
         }
         try {
             refresh();
-            if (isFull() && trash.usage().files() > 0) {
+            if (needsTrashSpace()) {
                 // Emptying the trash can take minutes. Keep measuring, so that writes resume as soon as they fit.
                 trash.empty(this::refreshIfStale);
                 refresh();
@@ -180,10 +182,14 @@ final class SpaceGauge {
             } finally {
                 measuring.set(false);
             }
-            if (isFull() && trash.usage().files() > 0) {
+            if (needsTrashSpace()) {
                 emptying.execute(this::measure);
             }
         }
+    }
+
+    private boolean needsTrashSpace() {
+        return trash.usage().files() > 0 && (isFull() || isShortOf(trash.usage().bytes()));
     }
 
     private void refreshIfStale() {

@@ -245,11 +245,25 @@ class FileChunkStoreTest {
         byte[] content = bytes(new Random(9), 300_000);
         fixture.put(store, chunk(1), content);
         assertThat(await(store.delete(chunk(1), 1))).isTrue();
-        disk.setCapacity(500_000);
+        disk.setCapacity(700_000);
         store.measureSpace();
-        assertThat(kind(() -> fixture.put(store, chunk(2), content))).isEqualTo(Kind.FULL);
+        byte[] larger = new byte[400_000];
+        assertThat(kind(() -> fixture.put(store, chunk(2), larger))).isEqualTo(Kind.FULL);
         store.measureSpace();
-        fixture.put(store, chunk(2), content);
+        fixture.put(store, chunk(2), larger);
+    }
+
+    @Test
+    void emptiesTheTrashOnceItIsLargerThanTheAvailableSpace() {
+        fixture.put(store, chunk(1), bytes(new Random(9), 300_000));
+        assertThat(await(store.delete(chunk(1), 1))).isTrue();
+        disk.setCapacity(700_000);
+        store.measureSpace();
+        assertThat(store.trash().files()).isOne();
+
+        disk.setCapacity(600_000);
+        store.measureSpace();
+        assertThat(store.trash().files()).isZero();
     }
 
     @Test

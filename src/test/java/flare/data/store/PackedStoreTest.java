@@ -1,5 +1,7 @@
 package flare.data.store;
 
+import org.awaitility.Awaitility;
+import java.time.Duration;
 import static flare.data.store.StoreFixture.await;
 import static flare.data.store.StoreFixture.bytes;
 import static flare.data.store.StoreFixture.chunk;
@@ -292,5 +294,19 @@ class PackedStoreTest {
         assertThat(await(store.health()).trashBytes()).isGreaterThan(600_000);
         await(store.emptyTrash());
         assertThat(await(store.health()).trashBytes()).isLessThan(100_000);
+    }
+
+    @Test
+    void healthCheckStartsACompactionOnceDeadCopiesExceedTheAvailableSpace() {
+        store.openPacks();
+        byte[] content = bytes(new Random(7), 20_000);
+        IntStream.range(0, 90).forEach(i -> fixture.put(store, chunk(i), content));
+        IntStream.range(0, 90).forEach(i -> await(store.delete(chunk(i), 5)));
+        disk.setCapacity(2_500_000);
+
+        // The periodic compaction begins later than this limit.
+        Awaitility.await()
+                .atMost(Duration.ofSeconds(8))
+                .until(() -> await(store.health()).trashBytes() < 700_000);
     }
 }
