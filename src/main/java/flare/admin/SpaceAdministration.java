@@ -15,6 +15,7 @@ import flare.model.Fault;
 import flare.model.FlareException;
 import flare.model.NodeId;
 import flare.model.Quota;
+import flare.model.layout.Coding;
 import flare.model.text.Plurals;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -79,6 +80,27 @@ public final class SpaceAdministration {
         });
     }
 
+    /** @param redundancy the number of parity shards or additional copies that new data gets */
+    public record Disks(List<NodeStatus> nodes, int redundancy) {}
+
+    /** Returns the data nodes that have not been removed. */
+    public CompletionStage<Disks> disks() {
+        return dataNodes
+                .list()
+                .thenCombine(
+                        metadata.read(new Query.GetCluster()),
+                        (nodes, cluster) -> new Disks(
+                                nodes.stream()
+                                        .filter(node -> !node.wasRemoved())
+                                        .toList(),
+                                cluster.map(ClusterState::settings)
+                                        .map(settings -> settings.coding()
+                                                .scheme()
+                                                .map(Coding::parity)
+                                                .orElse(settings.wantedCopies() - 1))
+                                        .orElse(0)));
+    }
+
     public CompletionStage<SpaceStatus> report(Query.ListBucketSpace list) {
         CompletableFuture<List<NodeStatus>> nodes = dataNodes.list();
         CompletableFuture<Query.BucketSpacePage> buckets = metadata.read(list);
@@ -89,9 +111,11 @@ public final class SpaceAdministration {
         CompletableFuture<List<String>> waiting =
                 restored.thenCompose(kept -> space.thenCompose(all -> pendingReasons(all, kept, nodes)));
         CompletableFuture<HistoryUsage> history = HistoryUsage.read(metadata);
-        return CompletableFuture.allOf(buckets, cluster, nodes, waiting, history)
+        CompletableFuture<Long> log = metadata.metadata().peers().logBytes().toCompletableFuture();
+        return CompletableFuture.allOf(buckets, cluster, nodes, waiting, history, log)
                 .thenApply(done -> new SpaceStatus(
                         SpaceSums.of(space.join(), nodes.join(), cluster.join(), dataNodes.writeQuorum()),
+                        log.join(),
                         history.join().totals(),
                         nodes(nodes.join(), space.join()),
                         buckets.join().buckets().stream()
@@ -201,7 +225,7 @@ public final class SpaceAdministration {
     }
 
     /** A full or draining node still deletes copies, so it does not count as unavailable. */
-    private static boolean isUnavailable(NodeStatus node) {
+    public static boolean isUnavailable(NodeStatus node) {
         return !node.usable() && !"full".equals(node.reason()) && !"draining".equals(node.reason());
     }
 

@@ -65,6 +65,7 @@ final class SpaceCommand implements Runnable {
 
     private static void print(SpaceStatus space, PrintWriter out) {
         totals(space.totals(), out);
+        out.println("Raft log  " + Text.bytes(space.raftLogBytes()) + " on all peers together");
         HistoryTotals history = space.history();
         if (history != null && history.histories() > 0) {
             out.println("history   " + Text.bytes(history.bytes()) + " of deleted and overwritten objects, in "

@@ -1,6 +1,7 @@
 package flare.metadata;
 
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** Lists and changes the members of the Raft group. On error, the futures fail with a {@code FlareException}. */
@@ -14,4 +15,14 @@ public interface RaftPeers {
      * majority, or would have an even number of voters (unless the change allows that).
      */
     CompletionStage<Void> change(RaftChange change);
+
+    /** Returns the total size of the Raft logs of the members that respond promptly. */
+    default CompletionStage<Long> logBytes() {
+        return CompletableFuture.completedStage(0L);
+    }
+
+    /** Makes the members purge their logs up to an index. Does not wait long for slow members. */
+    default CompletionStage<Void> purgeLogs(long index) {
+        return CompletableFuture.completedStage(null);
+    }
 }

@@ -64,8 +64,7 @@ public final class AdminPaths {
 
     /** Returns false if a request that {@link #matches} is for an object in the bucket {@code minio}. */
     CompletionStage<Boolean> isAdminRequest(Headers headers) {
-        if (isGoClient(headers)
-                || headers.first("authorization").orElse("").contains(EMPTY_REGION)) {
+        if (isGoClient(headers) || headers.first("authorization").orElse("").contains(EMPTY_REGION)) {
             return CompletableFuture.completedFuture(true);
         }
         return buckets.find(BUCKET).thenApply(Optional::isEmpty);

@@ -72,7 +72,8 @@ public final class MinioHealth implements Function<HttpRequest, CompletionStage<
         }
         Matcher health = TARGET.matcher(target);
         String query = health.matches() && health.group("query") != null ? health.group("query") : "";
-        String authorization = Headers.of(request.getHeaders()).first("authorization").orElse("");
+        String authorization =
+                Headers.of(request.getHeaders()).first("authorization").orElse("");
         if (health.matches() && health.group("check") == null && authorization.startsWith("Bearer ")) {
             request.discardEntityBytes(materializer);
             return metrics.isPresent() ? recentMetrics() : CompletableFuture.completedStage(NO_TOKENS);

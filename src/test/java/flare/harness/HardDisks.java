@@ -18,6 +18,10 @@ final class HardDisks implements AutoCloseable {
     private final List<Path> mounted = new ArrayList<>();
 
     HardDisks(Path directory, int count) throws IOException {
+        this(directory, count, 4096);
+    }
+
+    HardDisks(Path directory, int count, int mebibytes) throws IOException {
         assumeTrue(OS.LINUX.isCurrentOs() && "root".equals(System.getProperty("user.name")), "needs root on Linux");
         server = new ServerProcess("server", directory.resolve("server"))
                 .withPortsForDisks(count)
@@ -29,7 +33,7 @@ final class HardDisks implements AutoCloseable {
                     "-t",
                     "tmpfs",
                     "-o",
-                    "size=4g",
+                    "size=" + mebibytes + "m",
                     "none",
                     Files.createDirectories(disk).toString());
             mounted.add(disk);

@@ -7,6 +7,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The JSON of {@code GET /admin/space}.
  *
+ * @param raftLogBytes the total size of the Raft logs of the peers that responded
  * @param history null from an older server
  * @param buckets one page of buckets, sorted by name; their byte counts are 0 while {@code totals.counted} is false
  * @param next the {@code after} parameter for the next page, or null on the last page
@@ -14,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record SpaceStatus(
         SpaceTotals totals,
+        long raftLogBytes,
         @Nullable HistoryTotals history,
         List<NodeSpace> nodes,
         List<BucketSpace> buckets,

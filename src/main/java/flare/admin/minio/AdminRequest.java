@@ -2,7 +2,6 @@ package flare.admin.minio;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import flare.auth.iam.Principal;
-import flare.auth.sigv4.SecretKey;
 import flare.http.RawTarget;
 import flare.model.Fault;
 import flare.model.FlareException;

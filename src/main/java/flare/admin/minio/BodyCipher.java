@@ -1,7 +1,5 @@
 package flare.admin.minio;
 
-import java.util.function.Supplier;
-import java.util.Optional;
 import flare.auth.sigv4.SecretKey;
 import flare.model.ByteSize;
 import flare.model.Fault;
@@ -10,12 +8,14 @@ import flare.util.DaemonThreads;
 import flare.util.memory.MemoryBudget;
 import flare.util.memory.MemoryBudget.Reservation;
 import java.security.SecureRandom;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 
 /**
  * Encrypts and decrypts bodies one at a time on its own thread, because a key derivation blocks the thread and Argon2

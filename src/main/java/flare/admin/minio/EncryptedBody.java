@@ -109,14 +109,15 @@ final class EncryptedBody {
         int counter = 1;
         do {
             int end = Math.min(offset + fragmentBytes, input.length);
-            output.writeBytes(
-                    transformFragment(cipher, mode, Arrays.copyOfRange(input, offset, end), counter++, end == input.length));
+            output.writeBytes(transformFragment(
+                    cipher, mode, Arrays.copyOfRange(input, offset, end), counter++, end == input.length));
             offset = end;
         } while (offset < input.length);
         return output.toByteArray();
     }
 
-    private static byte[] transformFragment(FragmentCipher cipher, int mode, byte[] fragment, int counter, boolean isLast) {
+    private static byte[] transformFragment(
+            FragmentCipher cipher, int mode, byte[] fragment, int counter, boolean isLast) {
         try {
             return cipher.transform(mode, fragment, counter, isLast);
         } catch (AEADBadTagException e) {

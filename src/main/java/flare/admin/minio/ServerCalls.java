@@ -1,9 +1,9 @@
 package flare.admin.minio;
 
-import flare.admin.json.NodeStatus;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import flare.admin.SpaceAdministration;
 import flare.admin.events.TargetAdministration;
+import flare.admin.json.NodeStatus;
 import flare.admin.json.SpaceStatus.BucketSpace;
 import flare.http.GuardHeaders;
 import flare.model.BucketName;

@@ -260,15 +260,21 @@ public final class Repair {
                         ReclaimNow::sleep,
                         new WorkerActor.Pace(settings.rate().bytes(), RECLAIM_PAUSE)));
         CompletionStage<ReclaimReport> started = CompletableFuture.supplyAsync(
-                () -> {
-                    if (metadata.isPaused(WorkerCursor.RECLAIM)) {
-                        throw new FlareException(Fault.CONFLICT, WorkerCursor.RESTORED);
-                    }
-                    return now.run(limit);
-                },
-                blocking);
+                        () -> {
+                            if (metadata.isPaused(WorkerCursor.RECLAIM)) {
+                                throw new FlareException(Fault.CONFLICT, WorkerCursor.RESTORED);
+                            }
+                            return now.run(limit);
+                        },
+                        blocking)
+                .thenCompose(report -> purgeRaftLogs().thenApply(purged -> report));
         reclaiming = started;
         return started;
+    }
+
+    private CompletionStage<Void> purgeRaftLogs() {
+        Metadata raft = dependencies.metadata();
+        return raft.peers().purgeLogs(raft.status().appliedIndex());
     }
 
     private List<Worker> leaderWorkers(long term) {

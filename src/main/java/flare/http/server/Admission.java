@@ -1,8 +1,8 @@
 package flare.http.server;
 
-import java.time.Duration;
 import flare.util.memory.MemoryBudget;
 import flare.util.memory.MemoryBudget.Reservation;
+import java.time.Duration;
 import java.util.Optional;
 
 /** Admission control for a port's connections, based on the connection limit and the memory budget. Thread-safe. */

@@ -1,12 +1,10 @@
 package flare.http.server;
 
-import org.slf4j.LoggerFactory;
-import org.slf4j.Logger;
-import flare.telemetry.LogMarkers;
 import flare.http.socket.Listener;
 import flare.http.socket.SocketConnection;
 import flare.http.tls.PortTls;
 import flare.http.tls.TlsStage;
+import flare.telemetry.LogMarkers;
 import flare.util.memory.MemoryBudget;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -44,6 +42,8 @@ import org.apache.pekko.stream.javadsl.Flow;
 import org.apache.pekko.stream.javadsl.Keep;
 import org.apache.pekko.stream.javadsl.RunnableGraph;
 import org.apache.pekko.util.ByteString;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import scala.jdk.javaapi.DurationConverters;
 
 /**
@@ -249,7 +249,8 @@ public final class HttpServer {
             SocketConnection connection,
             Function<HttpRequest, CompletionStage<HttpResponse>> handler) {
         OpenConnections.Connection opened = port.open().add(port.admission().reserve(), connection);
-        Optional<String> rejection = port.admission().rejectionReason(port.open().count());
+        Optional<String> rejection =
+                port.admission().rejectionReason(port.open().count());
         RequestGuard guard = new RequestGuard(port.drain(), port.timeouts().head(), rejection);
         system.executionContext().execute(() -> {
             rejection.ifPresent(reason -> LOG.warn(
@@ -313,7 +314,9 @@ public final class HttpServer {
         Flow<ByteString, ByteString, NotUsed> inbound = Flow.of(ByteString.class)
                 .via(port.killSwitch().flow())
                 .initialTimeout(
-                        guard.isOverloaded() ? Admission.REJECTED_SILENCE : port.limits().firstByteTimeout());
+                        guard.isOverloaded()
+                                ? Admission.REJECTED_SILENCE
+                                : port.limits().firstByteTimeout());
         // Both directions need the kill switch, because either one may already have completed.
         Flow<ByteString, ByteString, NotUsed> outbound =
                 opened.outbound().via(port.killSwitch().flow());

@@ -58,6 +58,24 @@ public final class GroupAdmin implements RaftPeers, Closeable {
         return runAsync(() -> changes.run(change));
     }
 
+    @Override
+    public CompletionStage<Long> logBytes() {
+        return supplyAsync(() -> client.logReports(LogReport.NO_PURGE).stream()
+                .mapToLong(LogReport::bytes)
+                .sum());
+    }
+
+    @Override
+    public CompletionStage<Void> purgeLogs(long index) {
+        return runAsync(() -> {
+            try {
+                client.purgeLogs(index);
+            } catch (IOException interrupted) {
+                throw Unavailable.stopped();
+            }
+        });
+    }
+
     <T> CompletionStage<T> supplyAsync(Supplier<T> blocking) {
         try {
             return CompletableFuture.supplyAsync(blocking, threads);

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
@@ -33,6 +34,10 @@ final class GroupClient implements Closeable {
     /** Timeout for a membership change request. A peer that is being added keeps catching up after the timeout. */
     private static final Duration CHANGE_TIMEOUT = Duration.ofSeconds(20);
 
+    /** Short, because an unreachable member would delay every report of the space. */
+    private static final Duration REPORT_TIMEOUT = Duration.ofMillis(500);
+
+    private static final Duration PURGE_TIMEOUT = Duration.ofSeconds(10);
     private static final Duration PAUSE = Duration.ofMillis(100);
 
     private final RaftGroupId group;
@@ -79,6 +84,26 @@ final class GroupClient implements Closeable {
                         : CompletableFuture.completedFuture(peer))
                 .toList();
         return located.stream().map(CompletableFuture::join).toList();
+    }
+
+    List<LogReport> logReports(long purgedIndex) {
+        RaftConfiguration conf = local.get();
+        List<CompletableFuture<LogReport>> reports = Stream.of(RaftPeerRole.FOLLOWER, RaftPeerRole.LISTENER)
+                .flatMap(role -> conf.getAllPeers(role).stream())
+                .map(peer -> statusRpc
+                        .ask(peer, group, LogReport.request(purgedIndex))
+                        .thenApply(response ->
+                                response.map(LogReport::fromResponse).orElse(LogReport.UNKNOWN))
+                        .completeOnTimeout(LogReport.UNKNOWN, REPORT_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS))
+                .toList();
+        return reports.stream().map(CompletableFuture::join).toList();
+    }
+
+    void purgeLogs(long index) throws IOException {
+        long deadline = System.nanoTime() + PURGE_TIMEOUT.toNanos();
+        while (logReports(index).stream().anyMatch(LogReport::purging) && System.nanoTime() - deadline < 0) {
+            pause();
+        }
     }
 
     /**

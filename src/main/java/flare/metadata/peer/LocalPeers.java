@@ -222,12 +222,18 @@ final class LocalPeers implements Peers {
     @Override
     public double freeShare() throws IOException {
         if (!slots.hasDisks()) {
-            return LogDiskReserve.freeShare(serving.node().directory().root());
+            Optional<Double> measured = serving.node().freeShare();
+            return measured.isPresent()
+                    ? measured.get()
+                    : LogDiskReserve.freeShare(serving.node().directory().root());
         }
         List<String> voters = serving.node().members().voterIds();
-        double[] shares = slots.states().stream()
-                .filter(slot -> slot.id().filter(voters::contains).isPresent())
-                .mapToDouble(SlotState::freeShare)
+        double[] shares = slots.all().stream()
+                .filter(slot -> slot.state().id().filter(voters::contains).isPresent())
+                // A running peer measures its disk much more often than its slot does.
+                .mapToDouble(slot -> slot.peer()
+                        .flatMap(peer -> peer.node().freeShare())
+                        .orElseGet(() -> slot.state().freeShare()))
                 .sorted()
                 .toArray();
         return shares.length == 0 ? 1 : shares[shares.length / 2];

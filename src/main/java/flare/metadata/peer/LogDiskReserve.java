@@ -2,6 +2,7 @@ package flare.metadata.peer;
 
 import flare.model.Fault;
 import flare.model.FlareException;
+import flare.telemetry.LogMarkers;
 import java.io.IOException;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
@@ -23,7 +24,7 @@ final class LogDiskReserve {
         double freeShare() throws IOException;
     }
 
-    static final long MAX_AGE_NANOS = TimeUnit.SECONDS.toNanos(1);
+    static final long MAX_AGE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private static final Logger LOG = LoggerFactory.getLogger(LogDiskReserve.class);
 
@@ -64,15 +65,15 @@ final class LogDiskReserve {
         try {
             free = gauge.freeShare();
         } catch (IOException e) {
-            LOG.warn("Cannot determine the free space on the metadata disk", e);
+            LOG.warn(LogMarkers.REPEATING, "Cannot determine the free space on the metadata disk", e);
             return;
         }
         boolean wasShort = shortage.isPresent();
         shortage = free < reserve ? Optional.of(message(free)) : Optional.empty();
         if (shortage.isPresent() && !wasShort) {
-            LOG.warn("Rejecting new writes: {}. Reads and deletes still work.", shortage.get());
+            LOG.warn(LogMarkers.REPEATING, "Rejecting new writes: {}. Reads and deletes still work.", shortage.get());
         } else if (shortage.isEmpty() && wasShort) {
-            LOG.info("The metadata disk has enough free space again. Writes are accepted.");
+            LOG.info(LogMarkers.REPEATING, "The metadata disk has enough free space again. Writes are accepted.");
         }
     }
 

@@ -73,9 +73,10 @@ final class DirectoryWatch implements Closeable {
         this.failure = failure;
     }
 
-    void start() {
-        var unused =
-                timer.scheduleWithFixedDelay(this::check, PERIOD.toMillis(), PERIOD.toMillis(), TimeUnit.MILLISECONDS);
+    /** Starts the periodic checks. The log is measured on the same thread, because that also waits for this disk. */
+    void start(LogSpaceWatch logSpace) {
+        var unused = timer.scheduleWithFixedDelay(
+                () -> check(logSpace), PERIOD.toMillis(), PERIOD.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     /** Returns a description of the lost files and the remedy, or empty if all files are in place. */
@@ -144,7 +145,7 @@ final class DirectoryWatch implements Closeable {
                         && files.stateLoss().isEmpty());
     }
 
-    private void check() {
+    private void check(LogSpaceWatch logSpace) {
         try {
             Loss before = loss.get();
             Optional<Loss> found = findLoss();
@@ -159,6 +160,8 @@ final class DirectoryWatch implements Closeable {
                         .orElse("");
                 failure.report(new IOException(
                         "Cannot store the Raft vote in " + directory.raft() + reason + ". Check the disk."));
+            } else if (found.isEmpty()) {
+                logSpace.check();
             }
         } catch (IOException | RuntimeException e) {
             LOG.debug("Cannot check the metadata directory", e);

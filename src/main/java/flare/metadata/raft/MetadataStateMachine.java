@@ -175,6 +175,11 @@ final class MetadataStateMachine extends BaseStateMachine {
         return getLifeCycleState() != LifeCycle.State.RUNNING;
     }
 
+    /** Returns true while a snapshot is being installed, and for a while after a snapshot has failed. */
+    boolean isSnapshotPostponed() {
+        return isInstallingSnapshot() || pace.isBackingOff();
+    }
+
     int snapshotFailures() {
         return pace.consecutiveFailures();
     }

@@ -75,10 +75,10 @@ final class PeerWatches implements Closeable {
     }
 
     /** Starts the checks of the directory. Ratis must have created its files. */
-    void watchDirectory() throws IOException {
+    void watchDirectory(LogSpaceWatch logSpace) throws IOException {
         OpenPeerFiles files = new OpenPeerFiles(directory, membership.identity(), System::nanoTime);
         directoryWatch = Optional.of(new DirectoryWatch(directory, files, reserve, division, stateMachine, failure));
-        directoryWatch.get().start();
+        directoryWatch.get().start(logSpace);
     }
 
     /** Starts the checks that send requests to the group. */

@@ -62,6 +62,7 @@ public final class RatisNode implements CommandLog, AutoCloseable {
     private final ReadIndex readIndex;
     private final ReadConfirmation confirmation;
     private final GroupAdmin peers;
+    private final LogSpaceWatch logSpace;
     private final PeerWatches watches;
     private final Proposer proposer;
     private final LocalGroup local;
@@ -126,6 +127,8 @@ public final class RatisNode implements CommandLog, AutoCloseable {
                 ReadIndex.HEDGE_DELAY);
         this.confirmation = new ReadConfirmation(division, stateMachine, failure, local, readIndex, calls, this);
         this.peers = new GroupAdmin(groupId, own.toString(), division::conf, replicated.transport());
+        this.logSpace = new LogSpaceWatch(
+                settings, directory.current(membership.identity()), directory.state(), stateMachine, host);
         this.watches = new PeerWatches(
                 membership,
                 directory,
@@ -150,7 +153,7 @@ public final class RatisNode implements CommandLog, AutoCloseable {
         server.start();
         stopListenerTimer();
         votes.peerStarted();
-        watches.watchDirectory();
+        watches.watchDirectory(logSpace);
         // Use the bound port, because the configured port may be 0.
         peers.setAddress(RaftPeer.newBuilder(membership.peer())
                 .setAddress(membership.own().host() + ":" + address().getPort())
@@ -284,6 +287,11 @@ public final class RatisNode implements CommandLog, AutoCloseable {
         return membership.identity().group();
     }
 
+    /** Returns the fraction of the peer's disk that was free at the last measurement, if there was one. */
+    public Optional<Double> freeShare() {
+        return logSpace.freeShare();
+    }
+
     public int snapshotFailures() {
         return stateMachine.snapshotFailures();
     }
@@ -352,6 +360,10 @@ public final class RatisNode implements CommandLog, AutoCloseable {
 
     CommitRecorder commits() {
         return commits;
+    }
+
+    LogSpaceWatch logSpace() {
+        return logSpace;
     }
 
     PeerWatches watches() {

@@ -9,7 +9,7 @@ import java.util.function.LongUnaryOperator;
 
 /**
  * Decides when to take a snapshot: after a number of entries or bytes, with exponential backoff after failures (the
- * Ratis trigger would retry on every entry). Used by the apply thread; any thread may read the failure count.
+ * Ratis trigger would retry on every entry). Used by the apply thread; any thread may ask about failures.
  */
 final class SnapshotPace {
 
@@ -23,7 +23,7 @@ final class SnapshotPace {
     private final LongSupplier nanoTime;
     private long entries;
     private long bytes;
-    private long notBeforeNanos;
+    private volatile long notBeforeNanos;
     private Duration backoff = INITIAL_BACKOFF;
     private final AtomicInteger consecutiveFailures = new AtomicInteger();
 
@@ -83,6 +83,11 @@ final class SnapshotPace {
         Duration doubled = now.multipliedBy(2);
         backoff = doubled.compareTo(MAX_BACKOFF) > 0 ? MAX_BACKOFF : doubled;
         return now;
+    }
+
+    /** Returns true during the backoff after a failure. */
+    boolean isBackingOff() {
+        return consecutiveFailures.get() > 0 && nanoTime.getAsLong() - notBeforeNanos < 0;
     }
 
     int consecutiveFailures() {

@@ -9,12 +9,14 @@ import flare.metadata.files.FormatGuard;
 import flare.metadata.files.MetaDirectory;
 import flare.metadata.files.StoredConfiguration;
 import flare.metadata.group.GroupBeacon;
+import flare.metadata.group.LogReport;
 import flare.metadata.group.Membership;
 import flare.metadata.group.PeerLocation;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
@@ -114,6 +116,7 @@ final class StateMachineHost implements MetadataStateMachine.Host {
     public void beforeLogSync() throws IOException {
         if (node.watches().directory().isPresent()) {
             node.watches().directory().get().requireLogFiles();
+            node.logSpace().measureFreeSpace();
         }
     }
 
@@ -159,6 +162,11 @@ final class StateMachineHost implements MetadataStateMachine.Host {
         }
         if (failure.happened() || node.isClosing()) {
             return CompletableFuture.completedFuture(Message.EMPTY);
+        }
+        OptionalLong purged = LogReport.requestedIndex(request);
+        if (purged.isPresent()) {
+            return CompletableFuture.completedFuture(
+                    node.logSpace().purgeUpTo(purged.getAsLong()).toResponse());
         }
         return request.getContent().startsWith(QueryResponder.PREFIX)
                 ? queries.respond(request)

@@ -12,7 +12,6 @@ import flare.model.VersionId;
 import flare.model.replica.VersionOrder;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;

@@ -1,6 +1,5 @@
 package flare.admin.minio;
 
-import java.util.HashMap;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -23,6 +22,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -77,7 +77,11 @@ record AdminClient(URI server, String accessKey, String secret, Optional<String>
     }
 
     Response callEncrypted(String method, String call, String json) {
-        return send(signer(""), method, PREFIX + call, EncryptedBody.newKey(false, key(), RANDOM).encrypt(quoted(json), RANDOM));
+        return send(
+                signer(""),
+                method,
+                PREFIX + call,
+                EncryptedBody.newKey(false, key(), RANDOM).encrypt(quoted(json), RANDOM));
     }
 
     JsonNode decrypt(Response response) {

@@ -53,7 +53,10 @@ class BodyCipherTest {
     void decryptsWhatItEncrypts(int length) {
         byte[] plain = new byte[length];
         random.nextBytes(plain);
-        byte[] body = cipher.forCall(SECRET, true).encrypt(plain).toCompletableFuture().join();
+        byte[] body = cipher.forCall(SECRET, true)
+                .encrypt(plain)
+                .toCompletableFuture()
+                .join();
         assertThat(decrypt(cipher, body)).isEqualTo(plain);
     }
 

@@ -1,10 +1,10 @@
 package flare.data.pack;
 
-import flare.testing.RocksOptions;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import flare.testing.RocksOptions;
 import flare.util.rocksdb.BackgroundThreads;
 import java.io.FileInputStream;
 import java.io.IOException;

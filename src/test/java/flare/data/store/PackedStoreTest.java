@@ -1,7 +1,5 @@
 package flare.data.store;
 
-import org.awaitility.Awaitility;
-import java.time.Duration;
 import static flare.data.store.StoreFixture.await;
 import static flare.data.store.StoreFixture.bytes;
 import static flare.data.store.StoreFixture.chunk;
@@ -22,6 +20,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -29,6 +28,7 @@ import java.util.OptionalInt;
 import java.util.Random;
 import java.util.stream.IntStream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;

@@ -1,6 +1,5 @@
 package flare.metadata.rows;
 
-import flare.testing.RocksOptions;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -10,6 +9,7 @@ import flare.metadata.codec.Envelope;
 import flare.metadata.peer.SinglePeerTest;
 import flare.metadata.state.ReplicatedState.Position;
 import flare.metadata.state.RocksState;
+import flare.testing.RocksOptions;
 import flare.util.io.DurableFiles;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;

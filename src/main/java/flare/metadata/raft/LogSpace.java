@@ -1,0 +1,31 @@
+package flare.metadata.raft;
+
+import flare.metadata.files.LogUsage;
+
+/**
+ * Decides when a snapshot is needed to free disk space. {@link SnapshotPace} counts only applied entries, so it never asks
+ * for a snapshot once a full disk has stopped the writes.
+ *
+ * @param reserve the fraction of the disk below which writes are rejected
+ * @param writeBufferBytes the most that the flush of a snapshot writes
+ */
+record LogSpace(double reserve, long writeBufferBytes) {
+
+    /** A smaller gain is not worth a snapshot, which itself makes some tables obsolete. */
+    static final long MIN_GAIN_BYTES = 1 << 20;
+
+    /** The files that a snapshot would free may be as large as this fraction of the space that is left for writes. */
+    private static final double MAX_SHARE = 0.25;
+
+    /** @param followerCatchingUp true if a snapshot would purge entries that a follower still needs */
+    boolean needsSnapshot(LogUsage usage, boolean followerCatchingUp) {
+        double available = usage.freeBytes() - usage.totalBytes() * reserve;
+        return allowsSnapshot(usage) && usage.freeableBytes() > available * (followerCatchingUp ? 1 : MAX_SHARE);
+    }
+
+    /** Returns false if a snapshot would free nothing, or if its flush might fail for lack of space and stop the peer. */
+    boolean allowsSnapshot(LogUsage usage) {
+        return usage.freeableBytes() >= MIN_GAIN_BYTES
+                && usage.freeBytes() >= Math.min((double) writeBufferBytes, usage.totalBytes() * reserve / 2);
+    }
+}
