@@ -60,7 +60,7 @@ final class OfflinePaths {
     }
 
     private static Path newestIn(List<Path> directories) throws IOException {
-        TreeMap<String, Path> byTime = new TreeMap<>();
+        List<BackupSchedule.Stored> backups = new ArrayList<>();
         Set<String> clusters = new TreeSet<>();
         for (Path directory : directories.stream().filter(Files::isDirectory).toList()) {
             try (Stream<Path> files = Files.list(directory)) {
@@ -69,7 +69,7 @@ final class OfflinePaths {
                     // Skip backups from a clock that was ahead, as the schedule does.
                     if (name.matches() && name.group(2).compareTo(BackupSchedule.TIME.format(Instant.now())) <= 0) {
                         clusters.add(name.group(1));
-                        byTime.put(name.group(2), file);
+                        backups.add(BackupSchedule.Stored.read(file, BackupSchedule.TIME.parse(name.group(2), Instant::from)));
                     }
                 });
             }
@@ -79,6 +79,6 @@ final class OfflinePaths {
                     "found " + (clusters.isEmpty() ? "no scheduled backup" : "backups of the clusters " + clusters)
                             + " in " + directories + ". Name the backup file.");
         }
-        return byTime.lastEntry().getValue();
+        return BackupSchedule.Stored.oldestFirst(backups).get(backups.size() - 1).file();
     }
 }

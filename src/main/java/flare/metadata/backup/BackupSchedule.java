@@ -47,7 +47,27 @@ public final class BackupSchedule {
 
     private static final String SUFFIX = ".tar";
 
-    public record Stored(Path file, Instant time) {}
+    /** @param logIndex the last log index in the backup, or 0 if its header cannot be read */
+    public record Stored(Path file, Instant time, long logIndex) {
+
+        public static Stored read(Path file, Instant time) {
+            try (InputStream in = Files.newInputStream(file)) {
+                return new Stored(file, time, BackupReader.readHeader(in).index());
+            } catch (IOException e) {
+                LOG.debug("Cannot read the header of {}", file, e);
+                return new Stored(file, time, 0);
+            }
+        }
+
+        /** Orders backups by their log index, which no clock affects. If an index is unknown, it uses their times. */
+        public static List<Stored> oldestFirst(List<Stored> backups) {
+            boolean hasIndexes = backups.stream().allMatch(backup -> backup.logIndex > 0);
+            return backups.stream()
+                    .sorted(Comparator.<Stored>comparingLong(backup -> hasIndexes ? backup.logIndex : 0)
+                            .thenComparing(Stored::time))
+                    .toList();
+        }
+    }
 
     /** The result of the last check. */
     public record State(Optional<Stored> newest, Optional<String> problem) {}
@@ -66,8 +86,6 @@ public final class BackupSchedule {
     private final Supplier<BackupSource> export;
     private final InstantSource clock;
     private final String prefix;
-    private Optional<Stored> indexed = Optional.empty();
-    private long indexedLogIndex;
     private volatile State state = new State(Optional.empty(), Optional.empty());
 
     public BackupSchedule(
@@ -91,20 +109,7 @@ public final class BackupSchedule {
 
     /** Returns the last log index in the newest backup, or 0 if there is no readable backup. */
     public long newestLogIndex() {
-        Optional<Stored> newest = state.newest();
-        if (newest.isEmpty()) {
-            return 0;
-        }
-        if (!newest.equals(indexed)) {
-            try (InputStream in = Files.newInputStream(newest.get().file())) {
-                indexedLogIndex = BackupReader.readHeader(in).index();
-                indexed = newest;
-            } catch (IOException e) {
-                LOG.debug("Cannot read the header of {}", newest.get().file(), e);
-                return 0;
-            }
-        }
-        return indexedLogIndex;
+        return state.newest().map(Stored::logIndex).orElse(0L);
     }
 
     /** Writes a backup if one is due. Blocks, and must not run concurrently. */
@@ -127,7 +132,6 @@ public final class BackupSchedule {
                                     last.time().plus(settings.interval()).isAfter(clock.instant()))
                             .isEmpty()) {
                 Path written = writeToAny(directories, stored);
-                indexed = Optional.empty();
                 LOG.info("Backed up the metadata to {}", written);
                 prune(stored.stream().filter(old -> !old.file().equals(written)).toList(), requested);
             }
@@ -167,7 +171,7 @@ public final class BackupSchedule {
     private Optional<Stored> newest(List<Stored> stored) {
         return stored.stream()
                 .filter(backup -> !backup.time().isAfter(clock.instant()))
-                .max(Comparator.comparing(Stored::time));
+                .reduce((older, newer) -> newer);
     }
 
     /** Prefers the directory that was used longest ago, so that one disk failure costs few backups. */
@@ -239,15 +243,14 @@ public final class BackupSchedule {
                 LOG.debug("Cannot list the backups in {}", directory, e);
             }
         }
-        stored.sort(Comparator.comparing(Stored::time));
-        return stored;
+        return Stored.oldestFirst(stored);
     }
 
     private Optional<Stored> parse(Path file) {
         String name = String.valueOf(file.getFileName());
         try {
             return name.startsWith(prefix) && name.endsWith(SUFFIX)
-                    ? Optional.of(new Stored(
+                    ? Optional.of(Stored.read(
                             file,
                             TIME.parse(
                                     name.substring(prefix.length(), name.length() - SUFFIX.length()), Instant::from)))

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class BackupScheduleTest {
     private Instant now = Instant.parse("2027-01-01T00:00:00Z");
+    private long logIndex;
 
     @TempDir
     Path root;
@@ -92,6 +93,18 @@ class BackupScheduleTest {
                 .containsExactlyInAnyOrder("T000000Z.tar", "T000003Z.tar");
     }
 
+    @Test
+    void keepsTheLastWrittenBackupsWhateverTheirDates() throws IOException {
+        for (String day : List.of("2030-01-01", "2030-01-02", "2027-01-01", "1999-01-01", "2027-01-03")) {
+            now = Instant.parse(day + "T00:00:00Z");
+            run("node1", 0);
+        }
+
+        assertThat(backups())
+                .map(name -> name.replaceAll(".*-|T.*", ""))
+                .containsExactlyInAnyOrder("19990101", "20270103");
+    }
+
     private BackupSchedule.State run(String owner, double reserve) {
         BackupSchedule schedule = schedule(owner, reserve);
         schedule.runIfDue();
@@ -110,7 +123,7 @@ class BackupScheduleTest {
     private BackupSource export() {
         try {
             return new BackupSource(
-                    new BackupHeader(new UUID(1, 2), 0, 1, 1, 1, now, "0"), root.resolve("state"), () -> {});
+                    new BackupHeader(new UUID(1, 2), 0, 1, 1, ++logIndex, now, "0"), root.resolve("state"), () -> {});
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
