@@ -1,5 +1,6 @@
 package flare.admin;
 
+import flare.model.TimeGaps;
 import flare.admin.json.AbortedUploads;
 import flare.admin.json.UploadFilter;
 import flare.admin.json.UploadList;
@@ -104,7 +105,12 @@ public final class OpenUploads {
     }
 
     private CompletionStage<Search> search(UploadFilter filter) {
-        Search search = new Search(filter, filter.olderThan().map(clock.instant()::minus), new ArrayList<>());
+        return metadata.read(new Query.GetTimeGaps()).thenCompose(gaps -> search(filter, gaps));
+    }
+
+    private CompletionStage<Search> search(UploadFilter filter, TimeGaps gaps) {
+        Search search =
+                new Search(filter, filter.olderThan().map(age -> gaps.start(clock.instant(), age)), new ArrayList<>());
         CompletionStage<Search> searched = filter.bucket().isEmpty()
                 ? searchAllBuckets(search, "")
                 : metadata.read(new Query.GetBucket(filter.bucket().get()))
