@@ -127,7 +127,7 @@ final class RepairFactory {
                 new BlockingMetadata(opened.metadata(), settings.repair().callTimeout());
         ChangeLogMetrics logMetrics = new ChangeLogMetrics(metrics.registry(), settings.changes());
         otherWorkers.add(term -> new TrimWorker(metadata, settings.changes(), logMetrics, Instant::now, term));
-        otherWorkers.add(term -> new HistoryTrimWorker(metadata, System::nanoTime, term));
+        otherWorkers.add(term -> new HistoryTrimWorker(metadata, System::nanoTime));
         ReadabilityCheck readability = readability(system, settings, opened, nodes);
         otherWorkers.add(term -> new HistoryJobWorker(metadata, readability, System::nanoTime));
     }

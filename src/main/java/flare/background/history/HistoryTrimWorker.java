@@ -39,7 +39,7 @@ public final class HistoryTrimWorker implements Worker {
     private long deleted;
     private String note = "";
 
-    public HistoryTrimWorker(BlockingMetadata metadata, LongSupplier nanoTime, long term) {
+    public HistoryTrimWorker(BlockingMetadata metadata, LongSupplier nanoTime) {
         this.metadata = metadata;
         this.nanoTime = nanoTime;
         this.plannedNanos = nanoTime.getAsLong();

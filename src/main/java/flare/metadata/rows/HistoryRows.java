@@ -1,5 +1,6 @@
 package flare.metadata.rows;
 
+import flare.model.TimeGaps;
 import flare.metadata.codec.HistoryCodec;
 import flare.metadata.wire.BucketRow;
 import flare.metadata.wire.BucketRowOrBuilder;
@@ -12,7 +13,6 @@ import flare.model.BucketId;
 import flare.model.BucketName;
 import flare.model.Fault;
 import flare.model.FlareException;
-import flare.model.TimeGaps;
 import flare.model.history.BucketHistory;
 import flare.model.history.Moment;
 import java.nio.ByteBuffer;
@@ -35,6 +35,9 @@ import org.jspecify.annotations.Nullable;
 public final class HistoryRows {
     /** An unused history remains this long after its last job, so that the job's result can be read. */
     private static final Duration RESULT_LIFETIME = Duration.ofHours(1);
+
+    /** Limits the search for the ends of a run of changes whose dates are uncertain. */
+    private static final int MAX_UNCERTAIN = 10_000;
 
     private final RowReader rows;
     private final HistoryRowOrBuilder state;
@@ -173,23 +176,51 @@ public final class HistoryRows {
         }
     }
 
-    /** Returns the last point at which the bucket still had its state of the given time. */
+    /**
+     * Returns the last point at which the bucket still had its state of the given time. Fails with the nearest points if
+     * the clocks do not tell which changes came before that time.
+     */
     public long pointAt(Instant time, long currentPoint) {
         long millis = time.toEpochMilli();
         requireCovered(millis >= state.getOldestMillis(), time.toString());
         long sequence = search(each -> millis(record(each), each) > millis);
-        if (sequence == state.getNext()) {
-            return currentPoint;
+        // Changes are in order, so a change that is certainly on one side of the time vouches for all beyond it.
+        long first = sequence;
+        while (first > Math.max(state.getFirstValid(), sequence - MAX_UNCERTAIN) && mayFollow(first - 1, millis)) {
+            first--;
         }
-        HistoryRecordRow next = record(sequence);
-        if (millis(next, sequence) != next.getMillis()) {
-            throw new FlareException(
-                    Fault.INVALID_ARGUMENT,
-                    "Cannot tell which changes came after " + time
-                            + ", because the server's clock was wrong. Choose a point from 'flare history list'. The last point before those changes is "
-                            + (next.getPoint() - 1));
+        long end = sequence;
+        while (end < Math.min(state.getNext(), sequence + MAX_UNCERTAIN) && mayPrecede(end, millis)) {
+            end++;
         }
-        return next.getPoint() - 1;
+        long point = pointBefore(first, currentPoint);
+        if (first < end) {
+            throw uncertain(time, "a clock was wrong or unknown", "Point " + point + " is before the changes in doubt, and point " + pointBefore(end, currentPoint) + " is after them");
+        } else if (gaps().contains(time)) {
+            throw uncertain(time, "the store was down or its clock jumped", "If the store was down, use --point " + point);
+        }
+        return point;
+    }
+
+    private boolean mayFollow(long sequence, long millis) {
+        return record(sequence).getLatestMillis() > millis;
+    }
+
+    private boolean mayPrecede(long sequence, long millis) {
+        HistoryRecordRow record = record(sequence);
+        return millis(record, sequence) != record.getMillis()
+                || (record.getEarliestMillis() != 0 && record.getEarliestMillis() <= millis);
+    }
+
+    private long pointBefore(long sequence, long currentPoint) {
+        return sequence == state.getNext() ? currentPoint : record(sequence).getPoint() - 1;
+    }
+
+    private static FlareException uncertain(Instant time, String reason, String points) {
+        return new FlareException(
+                Fault.INVALID_ARGUMENT,
+                "Cannot tell which changes came after " + time + ", because " + reason + ". " + points
+                        + ". 'flare history list' shows the point of each change");
     }
 
     /** Returns the sequence number of the first valid record after the point, or the next unused number. */

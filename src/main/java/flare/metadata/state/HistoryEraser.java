@@ -96,6 +96,8 @@ final class HistoryEraser {
                         HistoryRecordRow.newBuilder()
                                 .setPoint(record.getPoint())
                                 .setMillis(record.getMillis())
+                                .setEarliestMillis(record.getEarliestMillis())
+                                .setLatestMillis(record.getLatestMillis())
                                 .build());
                 job.setExamined(job.getExamined() + 1);
             }

@@ -1,5 +1,6 @@
 package flare.metadata.state;
 
+import flare.metadata.codec.LogTime;
 import flare.metadata.codec.ValueCodec;
 import flare.metadata.rows.EntryBatch;
 import flare.metadata.rows.Family;
@@ -202,6 +203,7 @@ final class HistoryRecorder {
         if (before != null) {
             record.setBefore(before);
         }
+        addTimeBounds(record);
         long sequence = history.getNext();
         batch.put(
                 Family.HISTORY,
@@ -209,6 +211,18 @@ final class HistoryRecorder {
                 record.setKey(ValueCodec.bytes(key)).build());
         batch.put(Family.HISTORY, HistoryKeys.index(bucket.getId(), key.bytes(), sequence), Keys.FIRST);
         history.setNext(sequence + 1).setBytes(history.getBytes() + record.getOwnedBytes());
+    }
+
+    /** Records when the change may really have happened, if a clock disagrees with its date. */
+    private void addTimeBounds(HistoryRecordRow.Builder record) {
+        LogTime time = entry.stamped();
+        boolean mayBeLate =
+                time.witnessedMillis() > 0 && entry.nowMillis() - time.stampMillis() > LogTime.PRECISION.toMillis();
+        boolean mayBeEarly = time.latestMillis() > entry.nowMillis();
+        if ((mayBeLate || mayBeEarly) && entry.recordsTimeGaps()) {
+            record.setEarliestMillis(mayBeLate ? time.stampMillis() : 0)
+                    .setLatestMillis(mayBeEarly ? time.latestMillis() : 0);
+        }
     }
 
     private HistoryRow.Builder historyOf(BucketRowOrBuilder bucket) {

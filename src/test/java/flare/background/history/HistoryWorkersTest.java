@@ -164,6 +164,17 @@ class HistoryWorkersTest {
     }
 
     @Test
+    void historyExpiresOnRunningTime() throws IOException {
+        appendKeys(1);
+        stored.jump(KEEP.multipliedBy(100));
+        assertThat(recordsAfterTrim()).isOne();
+
+        stored.now = stored.now.plus(KEEP);
+        appendKeys(2);
+        assertThat(recordsAfterTrim()).isEqualTo(2);
+    }
+
+    @Test
     void disabledHistoryIsRemovedEvenAfterAMetadataRestore() {
         appendKeys(1);
         stored.execute(new Command.ControlWorker(WorkerCursor.RECLAIM, Command.WorkerAction.PAUSE));
@@ -206,7 +217,7 @@ class HistoryWorkersTest {
     }
 
     private long recordsAfterTrim() {
-        new HistoryTrimWorker(metadata, () -> 0, StoredMetadata.TERM).step();
+        new HistoryTrimWorker(metadata, () -> 0).step();
         return metadata.read(new HistoryQuery.GetHistory(bucket))
                 .map(BucketHistory::records)
                 .orElse(0L);

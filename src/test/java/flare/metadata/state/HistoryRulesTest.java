@@ -1,5 +1,7 @@
 package flare.metadata.state;
 
+import flare.model.TimeGaps;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
@@ -131,6 +133,40 @@ class HistoryRulesTest extends HistoryFixture {
         assertThat(trim()).isOne();
         pass(Duration.ofSeconds(1));
         assertThat(trim()).isOne();
+    }
+
+    @Test
+    void refusesATimeThatAChangeWithAnEarlyDateMayFollow() throws Exception {
+        accept(new Command.RaiseFeatureLevel(TimeGaps.FEATURE_LEVEL));
+        long before = write("key", 1);
+        pass(Duration.ofMinutes(1));
+        Instant dated = now();
+        long latest = dated.plusSeconds(30).toEpochMilli();
+        applyAt(new LogTime(dated.toEpochMilli(), Long.MAX_VALUE, false, 0, latest), upload("key", 2));
+        long after = state.query(new HistoryQuery.FindPoint(BUCKET, dated.plusSeconds(30)));
+        long nearest = state.query(new HistoryQuery.FindPoint(BUCKET, dated.minusMillis(1)));
+
+        assertThatThrownBy(() -> state.query(new HistoryQuery.FindPoint(BUCKET, dated.plusSeconds(29))))
+                .hasMessageContaining("Point " + nearest + " is before", "point " + after + " is after");
+        assertThat(nearest).isBetween(before, after - 1);
+    }
+
+    @Test
+    void refusesATimeInAGapOrBeforeAChangeThatMayBeDatedLate() throws Exception {
+        accept(new Command.RaiseFeatureLevel(TimeGaps.FEATURE_LEVEL));
+        write("key", 1);
+        long start = now().toEpochMilli();
+        long hour = Duration.ofHours(1).toMillis();
+        applyAt(new LogTime(start + hour, Long.MAX_VALUE, false, 1, 0), upload("key", 2));
+        applyAt(new LogTime(start + 9 * hour, Long.MAX_VALUE, false, 8 * hour, 0), new Command.CreateBucket(new BucketName("other")));
+        applyAt(new LogTime(start + 5 * hour, start + 5 * hour, false, 1, 0), upload("key", 4));
+        applyAt(new LogTime(start + 10 * hour, Long.MAX_VALUE, false, hour, 0), upload("key", 5));
+
+        assertThatThrownBy(() -> state.query(new HistoryQuery.FindPoint(BUCKET, Instant.ofEpochMilli(start + hour / 2))))
+                .hasMessageContaining("--point");
+        assertThatThrownBy(() -> state.query(new HistoryQuery.FindPoint(BUCKET, Instant.ofEpochMilli(start + 6 * hour))))
+                .hasMessageContaining("in doubt");
+        assertThat(state.query(new HistoryQuery.FindPoint(BUCKET, Instant.ofEpochMilli(start + 2 * hour)))).isPositive();
     }
 
     @Test
