@@ -1,6 +1,5 @@
 package flare.admin;
 
-import flare.model.TimeGaps;
 import flare.admin.json.AbortedUploads;
 import flare.admin.json.UploadFilter;
 import flare.admin.json.UploadList;
@@ -13,6 +12,7 @@ import flare.model.BucketInfo;
 import flare.model.Fault;
 import flare.model.FlareException;
 import flare.model.PartInfo;
+import flare.model.TimeGaps;
 import flare.model.UploadInfo;
 import flare.model.UploadRef;
 import java.time.Clock;

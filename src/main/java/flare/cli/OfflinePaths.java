@@ -13,7 +13,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -69,7 +68,8 @@ final class OfflinePaths {
                     // Skip backups from a clock that was ahead, as the schedule does.
                     if (name.matches() && name.group(2).compareTo(BackupSchedule.TIME.format(Instant.now())) <= 0) {
                         clusters.add(name.group(1));
-                        backups.add(BackupSchedule.Stored.read(file, BackupSchedule.TIME.parse(name.group(2), Instant::from)));
+                        backups.add(BackupSchedule.Stored.read(
+                                file, BackupSchedule.TIME.parse(name.group(2), Instant::from)));
                     }
                 });
             }
@@ -79,6 +79,8 @@ final class OfflinePaths {
                     "found " + (clusters.isEmpty() ? "no scheduled backup" : "backups of the clusters " + clusters)
                             + " in " + directories + ". Name the backup file.");
         }
-        return BackupSchedule.Stored.oldestFirst(backups).get(backups.size() - 1).file();
+        return BackupSchedule.Stored.oldestFirst(backups)
+                .get(backups.size() - 1)
+                .file();
     }
 }

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Kills random processes with SIGKILL under load, and checks that no acknowledged write is lost and no object is torn.
+ * The clocks jump before each kill.
  */
 @Tag("long")
 class KillStormTest {
@@ -64,6 +65,7 @@ class KillStormTest {
         long seed = Seed.VALUE;
         SplittableRandom random = new SplittableRandom(seed);
         Ledger ledger = new Ledger();
+        ClockJumps jumps = new ClockJumps(topology, seed);
         try (topology) {
             // The uploads of a killed process are reclaimed only after its session has expired.
             topology.set("flare.session.renew-every", "1s")
@@ -76,6 +78,7 @@ class KillStormTest {
                 writers.start(8, seed, client);
                 parts.start(seed, client);
                 for (int kill = 0; kill < KILLS; kill++) {
+                    jumps.jump();
                     ledger.awaitMore(WRITES_PER_KILL);
                     Sleep.millis(random.nextInt(JITTER_MILLIS));
                     ServerProcess victim =
@@ -91,10 +94,12 @@ class KillStormTest {
                 }
                 ledger.awaitMore(WRITES_PER_KILL);
             }
-            List<String> wrong = verifyAll(ledger, client);
+            List<String> wrong = new ArrayList<>(jumps.findLost());
+            wrong.addAll(verifyAll(ledger, client));
             Results.of(name)
                     .with("seed", seed)
                     .with("kills", KILLS)
+                    .with("clock jumps", jumps.count())
                     .with("acknowledged", ledger.acknowledged())
                     .with("of unknown outcome", ledger.unknown())
                     .with("lost or torn", wrong.size())

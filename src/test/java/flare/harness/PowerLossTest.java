@@ -14,7 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Repeatedly cuts the power of a deployment while clients write, so that unflushed data is lost on all disks at
- * once. Needs root and loop devices.
+ * once. The clocks jump in each cycle. Needs root and loop devices.
  */
 @Tag("long")
 class PowerLossTest {
@@ -51,6 +51,7 @@ class PowerLossTest {
         Ledger ledger = new Ledger();
         List<String> wrong = new ArrayList<>();
         double longestSeconds = 0;
+        ClockJumps jumps = new ClockJumps(topology, seed);
         try (MountedDisks disks = MountedDisks.of(topology);
                 topology) {
             ObjectClient client = topology.withFrequentSnapshots().start().client();
@@ -59,6 +60,7 @@ class PowerLossTest {
                     writers.start(WRITERS, seed + (long) cycle * WRITERS, client);
                     Sleep.millis(WRITING_MILLIS);
                     ledger.awaitMore(WANTED_ACKNOWLEDGED);
+                    jumps.jump();
                     disks.cutPower(topology.all());
                 }
                 long back = System.nanoTime();
@@ -67,10 +69,12 @@ class PowerLossTest {
                 longestSeconds = Math.max(longestSeconds, (System.nanoTime() - back) / 1e9);
                 wrong.addAll(KillStormTest.verifyAll(ledger, client));
             }
+            wrong.addAll(jumps.findLost());
         }
         Results.of(name)
                 .with("seed", seed)
                 .with("cycles", CYCLES)
+                .with("clock jumps", jumps.count())
                 .with("ready again after at most (s)", longestSeconds)
                 .with("acknowledged", ledger.acknowledged())
                 .with("of unknown outcome", ledger.unknown())

@@ -1,6 +1,5 @@
 package flare.metadata.rows;
 
-import flare.model.TimeGaps;
 import flare.metadata.codec.HistoryCodec;
 import flare.metadata.wire.BucketRow;
 import flare.metadata.wire.BucketRowOrBuilder;
@@ -13,6 +12,7 @@ import flare.model.BucketId;
 import flare.model.BucketName;
 import flare.model.Fault;
 import flare.model.FlareException;
+import flare.model.TimeGaps;
 import flare.model.history.BucketHistory;
 import flare.model.history.Moment;
 import java.nio.ByteBuffer;
@@ -195,9 +195,14 @@ public final class HistoryRows {
         }
         long point = pointBefore(first, currentPoint);
         if (first < end) {
-            throw uncertain(time, "a clock was wrong or unknown", "Point " + point + " is before the changes in doubt, and point " + pointBefore(end, currentPoint) + " is after them");
+            throw uncertain(
+                    time,
+                    "a clock was wrong or unknown",
+                    "Point " + point + " is before the changes in doubt, and point " + pointBefore(end, currentPoint)
+                            + " is after them");
         } else if (gaps().contains(time)) {
-            throw uncertain(time, "the store was down or its clock jumped", "If the store was down, use --point " + point);
+            throw uncertain(
+                    time, "the store was down or its clock jumped", "If the store was down, use --point " + point);
         }
         return point;
     }

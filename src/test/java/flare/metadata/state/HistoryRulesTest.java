@@ -1,8 +1,7 @@
 package flare.metadata.state;
 
-import flare.model.TimeGaps;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 
 import flare.metadata.Command;
@@ -24,6 +23,7 @@ import flare.model.ObjectAttributes;
 import flare.model.ObjectExtras;
 import flare.model.ObjectKey;
 import flare.model.Quota;
+import flare.model.TimeGaps;
 import flare.model.UploadRef;
 import flare.model.VersionId;
 import flare.model.WriteCondition;
@@ -158,15 +158,20 @@ class HistoryRulesTest extends HistoryFixture {
         long start = now().toEpochMilli();
         long hour = Duration.ofHours(1).toMillis();
         applyAt(new LogTime(start + hour, Long.MAX_VALUE, false, 1, 0), upload("key", 2));
-        applyAt(new LogTime(start + 9 * hour, Long.MAX_VALUE, false, 8 * hour, 0), new Command.CreateBucket(new BucketName("other")));
+        applyAt(
+                new LogTime(start + 9 * hour, Long.MAX_VALUE, false, 8 * hour, 0),
+                new Command.CreateBucket(new BucketName("other")));
         applyAt(new LogTime(start + 5 * hour, start + 5 * hour, false, 1, 0), upload("key", 4));
         applyAt(new LogTime(start + 10 * hour, Long.MAX_VALUE, false, hour, 0), upload("key", 5));
 
-        assertThatThrownBy(() -> state.query(new HistoryQuery.FindPoint(BUCKET, Instant.ofEpochMilli(start + hour / 2))))
+        assertThatThrownBy(
+                        () -> state.query(new HistoryQuery.FindPoint(BUCKET, Instant.ofEpochMilli(start + hour / 2))))
                 .hasMessageContaining("--point");
-        assertThatThrownBy(() -> state.query(new HistoryQuery.FindPoint(BUCKET, Instant.ofEpochMilli(start + 6 * hour))))
+        assertThatThrownBy(
+                        () -> state.query(new HistoryQuery.FindPoint(BUCKET, Instant.ofEpochMilli(start + 6 * hour))))
                 .hasMessageContaining("in doubt");
-        assertThat(state.query(new HistoryQuery.FindPoint(BUCKET, Instant.ofEpochMilli(start + 2 * hour)))).isPositive();
+        assertThat(state.query(new HistoryQuery.FindPoint(BUCKET, Instant.ofEpochMilli(start + 2 * hour))))
+                .isPositive();
     }
 
     @Test
