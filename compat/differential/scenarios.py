@@ -71,8 +71,7 @@ def set_up_users(both: Comparison) -> None:
     both.mc("admin user add s app app-secret")
     both.mc("admin policy attach s admin --user app")
     both.create_policy("admin", statement("Allow", "GetObject", "app/*"))
-    both.create_policy("claims", statement("Allow", "*", "*", Condition={"ForAnyValue:StringEquals": {"jwt:groups": ["staff"]}}))
-    for name in ("readonly", "writeonly", "readwrite", "diagnostics", "consoleAdmin", "admin", "claims"):
+    for name in ("readonly", "writeonly", "readwrite", "diagnostics", "consoleAdmin", "admin"):
         both.mc(f"admin policy attach s {name} --user app")
         both.mc("admin user info s app", "PolicyName.*")
         probe(both, "app")

@@ -31,7 +31,7 @@ final class UserCalls {
         this.directory = directory;
     }
 
-    /** Creates the user, or sets the secret key and the status of an existing one. */
+    /** Creates the user, or sets the secret key of an existing one. A disabled user stays disabled, because setup scripts repeat this call. */
     CompletionStage<HttpResponse> add(AdminRequest request) {
         UserName name = directory.userName(request.requireParameter(NAME));
         return request.decryptFields()
@@ -42,7 +42,7 @@ final class UserCalls {
                     if (!enabled) {
                         requireOtherUser(request, name, "disable");
                     }
-                    return setSecret(name, secret).thenCompose(done -> administration.enable(name, enabled));
+                    return setSecret(name, secret).thenCompose(done -> enabled ? administration.show(name) : administration.enable(name, false));
                 })
                 .thenApply(done -> AdminResponses.OK);
     }

@@ -50,15 +50,23 @@ class MinioAdminApiTest {
 
     @BeforeAll
     void start(@TempDir Path directory) {
-        flare = Flare.start(Settings.load("""
+        flare = start(directory, "boss");
+        root = rootOf(flare, "boss");
+        assertThat(root.s3("PUT", "/photos")).isEqualTo(200);
+        assertThat(root.s3("PUT", "/photos/cat")).isEqualTo(200);
+    }
+
+    private static Flare start(Path directory, String rootName) {
+        return Flare.start(Settings.load("""
                 flare.data-dir = "%s", flare.http.port = 0, flare.admin.port = 0, flare.raft.port = 0, flare.data.port = 0
                 flare.data.nodes = 1, flare.http.access-log = true, flare.s3.minio-api = true
                 flare.s3.minio-session-policies = true
-                flare.s3.root-access-key = boss, flare.s3.root-secret-key = %s
-                """.formatted(directory, AdminClient.secretOf("boss"))));
-        root = new AdminClient(flare.objects(), "boss", AdminClient.secretOf("boss"), Optional.empty());
-        assertThat(root.s3("PUT", "/photos")).isEqualTo(200);
-        assertThat(root.s3("PUT", "/photos/cat")).isEqualTo(200);
+                flare.s3.root-access-key = %s, flare.s3.root-secret-key = %s
+                """.formatted(directory, rootName, AdminClient.secretOf(rootName))));
+    }
+
+    private static AdminClient rootOf(Flare server, String name) {
+        return new AdminClient(server.objects(), name, AdminClient.secretOf(name), Optional.empty());
     }
 
     @AfterAll
@@ -108,6 +116,8 @@ class MinioAdminApiTest {
 
         root.callEncrypted("PUT", "add-user?accessKey=anna", "{'secretKey': 'another-secret', 'status': 'enabled'}")
                 .ok();
+        assertThat(root.getEncrypted("list-users").at("/anna/status").asText()).isEqualTo("disabled");
+        root.call("PUT", "set-user-status?accessKey=anna&status=enabled", "").ok();
         assertThat(anna.s3("GET", "/photos/cat")).isEqualTo(403);
         assertThat(new AdminClient(flare.objects(), "anna", "another-secret", Optional.empty())
                         .s3("GET", "/photos/cat"))
@@ -299,6 +309,20 @@ class MinioAdminApiTest {
                 .ok();
         root.addUser("full", "all-admin").get("groups").ok();
         root.addUser("partial", "some-admin").get("groups").isError(403, DENIED, "flare:Administer");
+    }
+
+    @Test
+    void rejectsConditionsOnClaimsThatItCannotEvaluate() {
+        for (String effect : List.of("Allow", "Deny")) {
+            for (String key : List.of("jwt:groups", "ldap:username")) {
+                String policy = "{'Statement': [{'Effect': '" + effect + "', 'Action': 's3:*', 'Resource': '*',"
+                        + " 'Condition': {'ForAnyValue:StringEquals': {'" + key + "': ['interns']}}}]}";
+                AdminClient.Response response = root.call("PUT", "add-canned-policy?name=claims", policy);
+
+                assertThat(response.status()).isEqualTo(400);
+                assertThat(response.text()).contains(key, "groups");
+            }
+        }
     }
 
     @Test

@@ -47,13 +47,7 @@ class MinioStackTest {
     }
 
     private static void checkPolicies(AdminClient root) {
-        root.call(
-                        "PUT",
-                        "add-canned-policy?name=claims",
-                        "{'Statement': [{'Effect': 'Allow', 'Action': 's3:*', 'Resource': '*',"
-                                + " 'Condition': {'ForAnyValue:StringEquals': {'jwt:groups': ['staff']}}}]}")
-                .ok();
-        AdminClient app = root.addUser("app", "readonly,diagnostics,claims");
+        AdminClient app = root.addUser("app", "readonly,diagnostics");
         assertThat(app.s3("GET", "/chunks/key")).isEqualTo(200);
         assertThat(app.s3("GET", "/chunks")).isEqualTo(403);
         app.call("POST", "service?action=restart", "").isError(403, "AccessDenied", "flare:Administer");

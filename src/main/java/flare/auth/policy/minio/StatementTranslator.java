@@ -81,12 +81,11 @@ final class StatementTranslator {
             String problem = "Flare cannot evaluate the condition " + String.join(", ", translated.unsupported())
                     + " as MinIO does";
             String consequence = allows ? "the statement is left out" : "the Deny applies without it";
-            // Setup scripts create policies for identity providers even where none is configured.
-            if (translated.lacksOnlyClaims()) {
-                note(Kind.MISSING, problem + ", so " + consequence);
-            } else {
-                noteInexact(problem, consequence);
+            if (source != Source.EXPORT && translated.lacksOnlyClaims()) {
+                throw new IllegalArgumentException("Statement " + number + ": " + problem + ". Remove the statement. To"
+                        + " select people by a claim, map the provider's groups to groups in Flare, and attach a policy to those");
             }
+            noteInexact(problem, consequence);
             if (allows) {
                 return;
             }
