@@ -16,6 +16,8 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -71,8 +73,16 @@ class DeclaredStateTest {
         return server.objects.send(method, target, new byte[0]).statusCode();
     }
 
+    private static String applyFile(String name, String text, String... options) throws IOException {
+        String file = Files.writeString(directory.resolve(name), text).toString();
+        EmbeddedServer.Result result = server.command(Stream.concat(Stream.of("apply", file), Stream.of(options)).toArray(String[]::new));
+        assertThat(result.status()).as(result.output()).isZero();
+        return result.output();
+    }
+
+    /** Applies the text as a declaration of its own, which has granted nothing before. */
     private static EmbeddedServer.Result apply(String text, boolean dryRun) throws IOException {
-        String file = Files.writeString(directory.resolve("applied.conf"), text).toString();
+        String file = Files.writeString(Files.createTempDirectory(directory, "").resolve("applied.conf"), text).toString();
         return dryRun ? server.command("apply", file, "--dry-run") : server.command("apply", file);
     }
 
@@ -138,15 +148,31 @@ class DeclaredStateTest {
     }
 
     @Test
-    void bucketStaysPublicUntilItIsDeclaredPrivate() throws IOException {
+    void anotherDeclarationMustDeclareABucketPrivate() throws IOException {
         // The comment makes the request larger than other admin requests may be.
         apply("buckets.site.public = true\n#" + "x".repeat(200_000));
         assertThat(signed("ops", "secret of ops", "PUT", "/site/page")).isEqualTo(200);
 
         assertThat(apply("buckets.site {}")).contains("Bucket site is still public");
         assertThat(anonymous("GET", "/site/page")).isEqualTo(200);
+
         apply("buckets.site.public = false");
         assertThat(anonymous("GET", "/site/page")).isEqualTo(403);
+    }
+
+    @Test
+    void aNewUserDoesNotInheritTheBucketPolicyOfARemovedUser() throws IOException {
+        String user = "users.heidi.keys = [{ access-key = heidi, secret-key = secret of heidi }]\n";
+        apply(user + """
+                buckets.shared { public = true, policy.Statement = [{ Effect = Allow, Action = "s3:ListBucket",
+                  Principal.AWS = ["arn:aws:iam:::user/heidi"], Resource = "arn:aws:s3:::shared" }] }""");
+        assertThat(signed("heidi", "secret of heidi", "GET", "/shared")).isEqualTo(200);
+
+        assertThat(server.command("user", "remove", "heidi").status()).isZero();
+        apply(user);
+
+        assertThat(signed("heidi", "secret of heidi", "GET", "/shared")).isEqualTo(403);
+        assertThat(apply("buckets.shared.public = false")).contains("Applied 1 change");
     }
 
     @Test

@@ -22,6 +22,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.StringJoiner;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -305,7 +306,9 @@ final class BucketPlanner {
         if (policy.isPublic() && blocksPublicPolicies()) {
             return Optional.of("The bucket has a public access block. Declare public-access-block = none");
         }
+        Set<String> stored = storedPolicy().map(old -> Policy.ofBucket(old, name).userNames()).orElse(Set.of());
         return policy.userNames().stream()
+                .filter(user -> !stored.contains(user))
                 .map(UserName::new)
                 .filter(user -> !snapshot.users().containsKey(user)
                         && declaredUsers.stream()

@@ -160,12 +160,14 @@ public final class UserService {
 
     /** Fails with USER_ALREADY_EXISTS (same id or name), ACCESS_KEY_ALREADY_EXISTS or LIMIT_EXCEEDED. */
     public CompletionStage<Void> create(UserProfile profile, Optional<AccessCredentials> key) {
-        return store.submit(new Command.CreateUser(profile, key));
+        return submitCreation(profile, new Command.CreateUser(profile, key));
     }
 
     /** Removes a user with all keys and policies. The user's buckets and objects remain and keep their owner id. */
     public CompletionStage<Void> remove(CanonicalId user) {
-        return revoke(user, new Command.RemoveUser(user));
+        return find(user)
+                .thenCompose(found -> found.map(new BucketPrincipals(store)::bindTo).orElseGet(CompletableFuture::allOf))
+                .thenCompose(bound -> revoke(user, new Command.RemoveUser(user)));
     }
 
     /** Enables or disables a user. All keys of a disabled user are rejected. */
@@ -206,7 +208,11 @@ public final class UserService {
 
     /** Works like {@link #create}, and also attaches {@link PolicyName#OWN_KEYS} if the feature level allows it. */
     public CompletionStage<Void> createWithDefaults(UserProfile profile, Optional<AccessCredentials> key) {
-        return store.submit(new IdentityCommand.CreateUserWithDefaults(profile, key));
+        return submitCreation(profile, new IdentityCommand.CreateUserWithDefaults(profile, key));
+    }
+
+    private CompletionStage<Void> submitCreation(UserProfile profile, Command<Command.Done> creation) {
+        return new BucketPrincipals(store).release(profile.name()).thenCompose(done -> store.submit(creation));
     }
 
     /**

@@ -11,6 +11,7 @@ import flare.model.Fault;
 import flare.model.FlareException;
 import flare.model.user.UserName;
 import java.util.HashSet;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -68,11 +69,16 @@ public final class Grantees {
         return new FlareException(fault, "No user has the id '" + id + "'");
     }
 
-    /** Fails with MALFORMED_ACCESS_POLICY if the bucket policy names a user that does not exist. */
-    public CompletionStage<Void> requireExisting(Policy policy) {
+    /**
+     * Fails with MALFORMED_ACCESS_POLICY if the bucket policy names a user that does not exist. A removed user whom the
+     * stored policy names is accepted, so that such a policy can still be edited.
+     */
+    public CompletionStage<Void> requireExisting(Policy policy, Optional<Policy> stored) {
         Set<String> ids = new HashSet<>(policy.userIds());
         ids.removeAll(Set.of(rootId, ""));
-        Set<UserName> names = policy.userNames().stream().map(UserName::new).collect(Collectors.toSet());
+        ids.removeAll(stored.map(Policy::userIds).orElse(Set.of()));
+        Set<String> storedNames = stored.map(Policy::userNames).orElse(Set.of());
+        Set<UserName> names = policy.userNames().stream().filter(name -> !storedNames.contains(name)).map(UserName::new).collect(Collectors.toSet());
         return requireIds(ids, Fault.MALFORMED_ACCESS_POLICY)
                 .thenCompose(known -> users.existing(names))
                 .thenAccept(known -> names.stream()

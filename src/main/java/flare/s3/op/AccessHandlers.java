@@ -10,6 +10,7 @@ import flare.auth.policy.Policy;
 import flare.auth.policy.PublicAccessBlock;
 import flare.config.MinioBehavior;
 import flare.config.Settings;
+import flare.model.BucketInfo;
 import flare.model.BucketInfo.DocumentKind;
 import flare.model.BucketRef;
 import flare.model.Fault;
@@ -86,9 +87,18 @@ public final class AccessHandlers {
                                 "Access denied: the policy is public, and BlockPublicPolicy is enabled for bucket "
                                         + name);
                     }
-                    return grantees.requireExisting(policy)
+                    return grantees.requireExisting(policy, storedPolicy(bucket))
                             .thenCompose(known -> buckets.setDocument(bucket, DocumentKind.POLICY, json, 204));
                 }));
+    }
+
+    /** Returns empty for a policy that cannot be parsed, because root must be able to replace it. */
+    private static Optional<Policy> storedPolicy(BucketInfo bucket) {
+        try {
+            return bucket.document(DocumentKind.POLICY).map(json -> Policy.ofBucket(json, bucket.name()));
+        } catch (FlareException unparsable) {
+            return Optional.empty();
+        }
     }
 
     public CompletionStage<HttpResponse> policyStatus(BucketRef name) {
