@@ -21,6 +21,7 @@ import picocli.CommandLine.Parameters;
         mixinStandardHelpOptions = true,
         description = {
             "Create and update the buckets, users, groups and policies that a file declares.",
+            "It withdraws the access that the same file granted before and no longer grants.",
             "It never deletes a bucket, a user, a group or a named policy. docs/declared-state.md describes the file."
         },
         footerHeading = "%nExamples:%n",

@@ -53,6 +53,18 @@ public sealed interface IdentityCommand extends Command.Identity {
     record PutKey(CanonicalId user, AccessCredentials key, KeyOptions options, KeyMode mode)
             implements IdentityCommand {}
 
+    /**
+     * Records a declaration as the source of the added grants, and deletes the records of the removed ones. The state
+     * machine does not interpret the grants.
+     */
+    record RecordGrants(String declaration, Change<String> grants) implements IdentityCommand {
+
+        public static final int MAX_GRANTS = 128;
+
+        /** The maximum length of a declaration's name and of a grant. */
+        public static final int MAX_LENGTH = 4096;
+    }
+
     /** Adds and removes trust rules. Fails with LIMIT_EXCEEDED. */
     record ChangeTrustRules(CanonicalId user, Change<TrustRule> rules) implements IdentityCommand {}
 

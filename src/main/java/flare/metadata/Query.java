@@ -42,6 +42,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
 
 /**
  * A read of the replicated state, with result type {@code R}. Each query runs on a single snapshot.
@@ -236,6 +237,9 @@ public sealed interface Query<R> {
 
     /** Returns the time in milliseconds at which the user of an account at a provider was removed, or 0. */
     record GetRemovalTime(String provider, String subject) implements Query<Long> {}
+
+    /** Returns the grants that follow {@code after}, each with the name of the declaration that has given it. */
+    record ListDeclaredGrants(String after, int limit) implements Query<SortedMap<String, String>> {}
 
     record GetUser(CanonicalId id) implements Query<Optional<UserInfo>> {}
 

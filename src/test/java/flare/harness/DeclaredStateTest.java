@@ -75,14 +75,16 @@ class DeclaredStateTest {
 
     private static String applyFile(String name, String text, String... options) throws IOException {
         String file = Files.writeString(directory.resolve(name), text).toString();
-        EmbeddedServer.Result result = server.command(Stream.concat(Stream.of("apply", file), Stream.of(options)).toArray(String[]::new));
+        EmbeddedServer.Result result = server.command(
+                Stream.concat(Stream.of("apply", file), Stream.of(options)).toArray(String[]::new));
         assertThat(result.status()).as(result.output()).isZero();
         return result.output();
     }
 
     /** Applies the text as a declaration of its own, which has granted nothing before. */
     private static EmbeddedServer.Result apply(String text, boolean dryRun) throws IOException {
-        String file = Files.writeString(Files.createTempDirectory(directory, "").resolve("applied.conf"), text).toString();
+        String file = Files.writeString(Files.createTempDirectory(directory, "").resolve("applied.conf"), text)
+                .toString();
         return dryRun ? server.command("apply", file, "--dry-run") : server.command("apply", file);
     }
 
@@ -161,6 +163,33 @@ class DeclaredStateTest {
     }
 
     @Test
+    void aFileWithdrawsOnlyWhatItNoLongerGrants() throws IOException {
+        String granting = """
+                buckets.team { public = true, policy { Statement = [
+                  { Effect = Allow, Principal = "*", Action = "s3:ListBucket", Resource = "arn:aws:s3:::team" }
+                  { Effect = Deny, Principal = "*", Action = "s3:DeleteObject", Resource = "arn:aws:s3:::team/*" }] } }
+                users.tom { policies = [readwrite], keys = [{ access-key = tom, secret-key = secret of tom }] }
+                """;
+        applyFile("team.conf", granting);
+        assertThat(signed("tom", "secret of tom", "PUT", "/team/page")).isEqualTo(200);
+        assertThat(applyFile("other.conf", "buckets.team {}")).contains("No changes");
+
+        assertThat(applyFile("team.conf", "buckets.team {}", "--dry-run")).contains("user tom: disable");
+        assertThat(anonymous("GET", "/team/page")).isEqualTo(200);
+        applyFile("team.conf", "buckets.team {}");
+        assertThat(anonymous("GET", "/team/page")).isEqualTo(403);
+        assertThat(anonymous("GET", "/team")).isEqualTo(403);
+        assertThat(signed("tom", "secret of tom", "GET", "/team/page")).isEqualTo(403);
+        assertThat(signed("ops", "secret of ops", "DELETE", "/team/page")).isEqualTo(403);
+        assertThat(applyFile("team.conf", "buckets.team {}")).startsWith("No changes");
+
+        applyFile("team.conf", granting);
+        assertThat(signed("tom", "secret of tom", "GET", "/team/page")).isEqualTo(200);
+        applyFile("team.conf", "");
+        assertThat(anonymous("GET", "/team/page")).isEqualTo(403);
+    }
+
+    @Test
     void aNewUserDoesNotInheritTheBucketPolicyOfARemovedUser() throws IOException {
         String user = "users.heidi.keys = [{ access-key = heidi, secret-key = secret of heidi }]\n";
         apply(user + """
@@ -173,6 +202,36 @@ class DeclaredStateTest {
 
         assertThat(signed("heidi", "secret of heidi", "GET", "/shared")).isEqualTo(403);
         assertThat(apply("buckets.shared.public = false")).contains("Applied 1 change");
+    }
+
+    @Test
+    void aRestartDoesNotRestoreAccessThatWasWithdrawnByHand() throws IOException {
+        Path file = Files.writeString(directory.resolve("restarted.conf"), """
+                users.ida { enabled = true, keys = [{ access-key = leaked, secret-key = secret of ida }] }""");
+        Function<String, EmbeddedServer> start = buckets -> new EmbeddedServer(
+                directory.resolve("restarted"),
+                "flare.declare { buckets = \"%s\", file = \"%s\" }".formatted(buckets, file));
+        try (EmbeddedServer first = start.apply("pub:public,gone:public")) {
+            assertThat(first.command("bucket", "set", "pub", "policy", "none").status())
+                    .isZero();
+            assertThat(first.command("user", "key", "remove", "ida", "leaked").status())
+                    .isZero();
+            assertThat(first.command("user", "disable", "ida").status()).isZero();
+        }
+        try (EmbeddedServer second = start.apply("pub:public,gone")) {
+            assertThat(second.command("bucket", "show", "pub", "policy").output())
+                    .doesNotContain("GetObject");
+            assertThat(second.command("bucket", "show", "gone", "policy").output())
+                    .doesNotContain("GetObject");
+            assertThat(second.json("/admin/users/ida").path("keys")).isEmpty();
+            assertThat(second.json("/admin/users/ida").path("enabled").asBoolean(true))
+                    .isFalse();
+        }
+        try (EmbeddedServer third = start.apply("pub:public,gone:public")) {
+            assertThat(third.command("bucket", "show", "gone", "policy").output())
+                    .contains("GetObject");
+            assertThat(third.command("apply", file.toString()).output()).contains("add key leaked", "user ida: enable");
+        }
     }
 
     @Test

@@ -54,29 +54,58 @@ public final class Applier implements Declarations {
         }
         try {
             String name = Objects.requireNonNullElse(request.name(), "declaration");
-            return DeclarationReader.read(name, text, new SentInputs(request), rootAccessKey);
+            Declaration declaration = DeclarationReader.read(name, text, new SentInputs(request), rootAccessKey);
+            String defaultName = request.defaultName();
+            return defaultName == null || defaultName.isBlank()
+                    ? declaration
+                    : declaration.withDefaultName(defaultName);
         } catch (InvalidSettingException e) {
             throw new FlareException(Fault.INVALID_ARGUMENT, String.valueOf(e.getMessage()), e);
         }
     }
 
     private synchronized ApplyResult applyUnlessConflicting(Declaration declaration, boolean dryRun) {
-        Plan plan = Plan.of(declaration, cluster.read(declaration), oidc);
+        Withdrawals withdrawals = new Withdrawals(declaration, cluster.readGrants(declaration));
+        Plan plan = plan(declaration, withdrawals);
         List<ApplyResult.Change> changes = dryRun || plan.hasConflict()
                 ? plan.changes().stream().map(Applier::notApplied).toList()
-                : execute(plan);
+                : executeAndRecord(plan, declaration, withdrawals);
         return new ApplyResult(changes, warnings(declaration, plan));
     }
 
     /** Makes every change that is possible. Throws {@link FlareException} if the cluster is unavailable. */
     ApplyResult applyPossibleChanges(Declaration declaration) {
-        return applyPossibleChanges(declaration, Map.of());
+        return applyPossibleChanges(declaration, declaration, Map.of());
     }
 
-    /** @param conflicts the subjects to leave unchanged, each with the reason */
-    synchronized ApplyResult applyPossibleChanges(Declaration declaration, Map<String, String> conflicts) {
-        Plan plan = Plan.of(declaration, cluster.read(declaration), oidc).withConflicts(conflicts);
-        return new ApplyResult(execute(plan), warnings(declaration, plan));
+    /**
+     * Applies the server's own declaration, which does not restore access that was withdrawn by hand.
+     *
+     * @param part the subjects to apply
+     * @param conflicts the subjects to leave unchanged, each with the reason
+     */
+    synchronized ApplyResult applyPossibleChanges(Declaration whole, Declaration part, Map<String, String> conflicts) {
+        Grants grants = cluster.readGrants(whole);
+        ManualWithdrawals manual = new ManualWithdrawals(grants);
+        Withdrawals withdrawals = new Withdrawals(whole, grants);
+        Plan plan = plan(manual.removeFrom(part), withdrawals).withConflicts(conflicts);
+        List<String> warnings = warnings(part, plan);
+        warnings.addAll(manual.warnings());
+        return new ApplyResult(executeAndRecord(plan, whole, withdrawals), warnings);
+    }
+
+    private Plan plan(Declaration part, Withdrawals withdrawals) {
+        Declaration complete = withdrawals.addTo(part);
+        return withdrawals.addTo(Plan.of(complete, cluster.read(complete), oidc));
+    }
+
+    /** Records only the grants that took effect, so that a failed change never looks like a withdrawal by hand. */
+    private List<ApplyResult.Change> executeAndRecord(Plan plan, Declaration whole, Withdrawals withdrawals) {
+        List<ApplyResult.Change> results = execute(plan);
+        if (!whole.grants().isEmpty() && featureLevel() >= FeatureLevel.DECLARED_GRANTS) {
+            withdrawals.recordChanges(cluster.readGrants(whole)).forEach(cluster::recordGrants);
+        }
+        return results;
     }
 
     /** Creates or replaces a target as its variables would. Fails with INVALID_ARGUMENT if that is impossible. */

@@ -13,6 +13,9 @@ import java.util.regex.Pattern;
 /** Parses the short form of a declaration, such as {@code uploads,assets:public}. */
 final class BucketList {
 
+    /** The stored name of this declaration. */
+    private static final String NAME = "FLARE_BUCKETS";
+
     private static final Pattern SEPARATOR = Pattern.compile("[,;\\s\\uFEFF]+");
 
     private BucketList() {}
@@ -21,12 +24,14 @@ final class BucketList {
     static Declaration addTo(Declaration declaration, String list) {
         Map<BucketName, Declaration.Bucket> buckets = new LinkedHashMap<>();
         declaration.buckets().forEach(bucket -> buckets.put(bucket.name(), bucket));
-        SEPARATOR
+        List<Declaration.Bucket> listed = SEPARATOR
                 .splitAsStream(list.replaceAll("\\s*:\\s*", ":"))
                 .filter(entry -> !entry.isEmpty())
                 .map(BucketList::parse)
-                .forEach(bucket -> buckets.merge(bucket.name(), bucket, BucketList::merge));
-        return declaration.withBuckets(List.copyOf(buckets.values()));
+                .toList();
+        listed.forEach(bucket -> buckets.merge(bucket.name(), bucket, BucketList::merge));
+        Declaration merged = declaration.withBuckets(List.copyOf(buckets.values()));
+        return listed.isEmpty() ? merged : merged.withGrants(NAME, Grant.allOf(Declaration.EMPTY.withBuckets(listed)));
     }
 
     private static Declaration.Bucket parse(String entry) {

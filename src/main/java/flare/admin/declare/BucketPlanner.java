@@ -306,7 +306,9 @@ final class BucketPlanner {
         if (policy.isPublic() && blocksPublicPolicies()) {
             return Optional.of("The bucket has a public access block. Declare public-access-block = none");
         }
-        Set<String> stored = storedPolicy().map(old -> Policy.ofBucket(old, name).userNames()).orElse(Set.of());
+        Set<String> stored = storedPolicy()
+                .map(old -> Policy.ofBucket(old, name).userNames())
+                .orElse(Set.of());
         return policy.userNames().stream()
                 .filter(user -> !stored.contains(user))
                 .map(UserName::new)

@@ -10,6 +10,7 @@ import flare.metadata.ClusterState;
 import flare.metadata.Command;
 import flare.metadata.CommitLimit;
 import flare.metadata.HistoryQuery;
+import flare.metadata.IdentityCommand;
 import flare.metadata.Metadata;
 import flare.metadata.Query;
 import flare.model.BucketId;
@@ -42,6 +43,7 @@ import flare.s3.LocalClient;
 import flare.s3.S3Exception;
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -120,6 +122,25 @@ public final class Cluster {
                 readGroups(declaration),
                 listTargets(),
                 await(metadata.read(new Query.GetMasterKeys())));
+    }
+
+    Grants readGrants(Declaration declaration) {
+        return Grants.read(metadata, users, declaration.grants());
+    }
+
+    void recordGrants(String declaration, Change<String> grants) {
+        List<String> changed = new ArrayList<>(grants.add());
+        changed.addAll(grants.remove());
+        for (int from = 0; from < changed.size(); from += IdentityCommand.RecordGrants.MAX_GRANTS) {
+            Set<String> add = new HashSet<>();
+            Set<String> remove = new HashSet<>();
+            changed.stream()
+                    .skip(from)
+                    .limit(IdentityCommand.RecordGrants.MAX_GRANTS)
+                    .forEach(key -> (grants.add().contains(key) ? add : remove).add(key));
+            await(CommitLimit.submitAdmin(
+                    metadata, new IdentityCommand.RecordGrants(declaration, new Change<>(add, remove))));
+        }
     }
 
     private Map<PolicyName, Document> readPolicies(Declaration declaration) {
@@ -272,6 +293,10 @@ public final class Cluster {
         await(users.enable(id(name), enabled));
     }
 
+    void enableKey(UserName name, String accessKey, boolean enabled) {
+        await(users.enableKey(id(name), accessKey, enabled));
+    }
+
     void declareKey(UserName name, AccessCredentials key) {
         await(users.declareKey(id(name), key));
     }
@@ -322,7 +347,7 @@ public final class Cluster {
         }
     }
 
-    private static <T> T await(CompletionStage<T> stage) {
+    static <T> T await(CompletionStage<T> stage) {
         try {
             return stage.toCompletableFuture().get(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
         } catch (ExecutionException e) {

@@ -63,6 +63,9 @@ public final class ConfiguredDeclaration {
             inputs = Optional.of(read);
             fromFile = DeclarationReader.read(
                     file.toString(), read.declarationText(file), new Values(read, found), rootAccessKey);
+            fromFile = DeclarationReader.defaultName(file)
+                    .map(fromFile::withDefaultName)
+                    .orElse(fromFile);
         }
         declaration = BucketList.addTo(fromFile, settings.buckets()).withMoreTargets(targets);
         repeated = found;

@@ -13,6 +13,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -20,6 +22,7 @@ import java.util.stream.Stream;
  * that the declaration leaves that part unchanged.
  *
  * @param namedPolicies the JSON of each named policy
+ * @param grants the grants of each named declaration that this one consists of
  * @param warnings messages about parts of the declaration that have no effect
  */
 record Declaration(
@@ -29,13 +32,35 @@ record Declaration(
         List<User> users,
         List<DeclaredTarget> targets,
         List<DeclaredEncryptionKey> encryptionKeys,
+        Map<String, Set<Grant>> grants,
         List<String> warnings) {
 
     static final Declaration EMPTY =
-            new Declaration(List.of(), Map.of(), List.of(), List.of(), List.of(), List.of(), List.of());
+            new Declaration(List.of(), Map.of(), List.of(), List.of(), List.of(), List.of(), Map.of(), List.of());
 
     Declaration withBuckets(List<Bucket> others) {
-        return new Declaration(others, namedPolicies, groups, users, targets, encryptionKeys, warnings);
+        return withSubjects(others, groups, users);
+    }
+
+    Declaration withSubjects(List<Bucket> otherBuckets, List<Group> otherGroups, List<User> otherUsers) {
+        return new Declaration(
+                otherBuckets, namedPolicies, otherGroups, otherUsers, targets, encryptionKeys, grants, warnings);
+    }
+
+    /** Adds the grants of a part, except those that an earlier part already gives. */
+    Declaration withGrants(String name, Set<Grant> ofPart) {
+        Map<String, Set<Grant>> all = new TreeMap<>(grants);
+        all.put(name, ofPart.stream().filter(grant -> !gives(grant)).collect(Collectors.toSet()));
+        return new Declaration(buckets, namedPolicies, groups, users, targets, encryptionKeys, all, warnings);
+    }
+
+    /** Names the declaration, unless its text has done so. */
+    Declaration withDefaultName(String name) {
+        return grants.isEmpty() ? withGrants(name, Grant.allOf(this)) : this;
+    }
+
+    boolean gives(Grant grant) {
+        return grants.values().stream().anyMatch(ofPart -> ofPart.contains(grant));
     }
 
     /** Adds targets, except those that this declaration defines with the same name and kind. */
@@ -49,6 +74,7 @@ record Declaration(
                 users,
                 Stream.concat(targets.stream(), added).toList(),
                 encryptionKeys,
+                grants,
                 warnings);
     }
 
@@ -101,5 +127,21 @@ record Declaration(
             Optional<Set<GroupName>> groups,
             Optional<Set<TrustRule>> trust,
             Optional<List<Key>> keys,
-            Optional<Boolean> enabled) {}
+            Optional<Boolean> enabled) {
+
+        static User bare(UserName name) {
+            return new User(
+                    name,
+                    Optional.empty(),
+                    Optional.empty(),
+                    Optional.empty(),
+                    Optional.empty(),
+                    Optional.empty(),
+                    Optional.empty());
+        }
+
+        User withEnabled(Optional<Boolean> other) {
+            return new User(name, policies, attachedPolicies, groups, trust, keys, other);
+        }
+    }
 }

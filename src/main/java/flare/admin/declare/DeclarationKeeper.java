@@ -36,6 +36,9 @@ public final class DeclarationKeeper implements Check {
     /** The part of the declaration that is not applied yet. Retrying the rest would undo an operator's changes. */
     private Declaration pending;
 
+    /** False while the feature level is too low to record the grants. */
+    private boolean isRecorded;
+
     public DeclarationKeeper(ConfiguredDeclaration configured, Applier applier) {
         this.configured = configured;
         this.applier = applier;
@@ -47,9 +50,11 @@ public final class DeclarationKeeper implements Check {
     public synchronized boolean apply() {
         Declaration declaration = configured.declaration();
         try {
-            ApplyResult result =
-                    applier.applyPossibleChanges(pending, configured.repeated().conflicts());
+            boolean canRecord = applier.supportsAllFeatures();
+            ApplyResult result = applier.applyPossibleChanges(
+                    declaration, pending, configured.repeated().conflicts());
             pending = unfinished(pending, result);
+            isRecorded = canRecord;
             result.warnings().stream()
                     .filter(warning -> !warnings.contains(warning))
                     .forEach(LOG::warn);
@@ -100,6 +105,7 @@ public final class DeclarationKeeper implements Check {
                 attempted.encryptionKeys().stream()
                         .filter(key -> subjects.contains(key.subject()))
                         .toList(),
+                attempted.grants(),
                 attempted.warnings());
     }
 
@@ -113,7 +119,7 @@ public final class DeclarationKeeper implements Check {
     /** Applies the declaration if its files have changed or an earlier attempt was incomplete. */
     public synchronized void poll() {
         boolean reloaded = configured.hasSettledChange() && reload();
-        if (reloaded || !problems.isEmpty()) {
+        if (reloaded || !problems.isEmpty() || (!isRecorded && applier.supportsAllFeatures())) {
             apply();
         }
     }

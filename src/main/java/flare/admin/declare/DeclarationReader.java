@@ -3,6 +3,9 @@ package flare.admin.declare;
 import flare.config.InvalidSettingException;
 import flare.config.document.HoconDocument;
 import flare.config.document.HoconNode;
+import flare.metadata.IdentityCommand;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -12,7 +15,7 @@ import java.util.Optional;
 final class DeclarationReader {
 
     private static final List<String> SECTIONS =
-            List.of("buckets", "policies", "named-policies", "groups", "users", "targets", "encryption-keys");
+            List.of("name", "buckets", "policies", "named-policies", "groups", "users", "targets", "encryption-keys");
 
     private DeclarationReader() {}
 
@@ -51,7 +54,26 @@ final class DeclarationReader {
         entries(sections, "targets").forEach((target, node) -> targets.add(targetReader.read(target, node)));
         List<DeclaredEncryptionKey> keys = new ArrayList<>();
         entries(sections, "encryption-keys").forEach((key, node) -> keys.add(DeclaredEncryptionKey.read(key, node)));
-        return new Declaration(buckets, policyReader.named(), groups, users, targets, keys, policyReader.warnings());
+        Declaration declaration = new Declaration(
+                buckets, policyReader.named(), groups, users, targets, keys, Map.of(), policyReader.warnings());
+        HoconNode ownName = sections.get("name");
+        return ownName == null ? declaration : declaration.withDefaultName(readName(ownName));
+    }
+
+    private static String readName(HoconNode node) {
+        String name = node.text();
+        if (name.isBlank() || name.length() > IdentityCommand.RecordGrants.MAX_LENGTH) {
+            throw node.mistake("expected a name of 1 to " + IdentityCommand.RecordGrants.MAX_LENGTH + " characters");
+        }
+        return name;
+    }
+
+    /** Returns the name of a declaration without the key {@code name}. A pipe has none, because its path says nothing. */
+    static Optional<String> defaultName(Path file) {
+        Path absolute = file.toAbsolutePath().normalize();
+        return Files.isRegularFile(file) && !absolute.startsWith("/dev") && !absolute.startsWith("/proc")
+                ? Optional.of(absolute.toString())
+                : Optional.empty();
     }
 
     private static Map<String, HoconNode> entries(Map<String, HoconNode> sections, String name) {

@@ -45,14 +45,18 @@ public final class LocalInputs implements Inputs {
     /** Checks a declaration file, and returns it together with its inputs. */
     public static ApplyRequest collect(Path declaration) {
         LocalInputs inputs = nextTo(declaration);
-        return inputs.request(declaration.toString(), inputs.declarationText(declaration));
+        return inputs.request(
+                declaration.toString(),
+                inputs.declarationText(declaration),
+                DeclarationReader.defaultName(declaration));
     }
 
     /** Like {@link #collect(Path)}. Relative paths start at the working directory. */
     public static ApplyRequest collect(InputStream standardInput) {
         LocalInputs inputs = new LocalInputs(Path.of(""), System::getenv);
         try {
-            return inputs.request(STANDARD_INPUT, inputs.decode(STANDARD_INPUT, bytes(standardInput)));
+            return inputs.request(
+                    STANDARD_INPUT, inputs.decode(STANDARD_INPUT, bytes(standardInput)), Optional.empty());
         } catch (IOException e) {
             throw new InvalidSettingException("Cannot read " + STANDARD_INPUT + ": " + IoReason.of(e));
         } catch (IllegalArgumentException e) {
@@ -60,9 +64,9 @@ public final class LocalInputs implements Inputs {
         }
     }
 
-    private ApplyRequest request(String name, String text) {
+    private ApplyRequest request(String name, String text, Optional<String> defaultName) {
         DeclarationReader.read(name, text, this, Optional.empty());
-        return new ApplyRequest(name, text, files, variables);
+        return new ApplyRequest(name, text, files, variables, defaultName.orElse(null));
     }
 
     String declarationText(Path declaration) {

@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /** Compares the JSON of valid policies, and edits the statement that makes a declared bucket public. */
 final class PolicyText {
@@ -50,6 +51,23 @@ final class PolicyText {
         return after.isEmpty()
                 ? Optional.empty()
                 : Optional.of(document.toString().getBytes(StandardCharsets.UTF_8));
+    }
+
+    /** Returns the statements that allow something, except the one that makes a declared bucket public. */
+    static List<JsonNode> allows(Optional<byte[]> policy) {
+        return policy.stream()
+                .flatMap(json -> statements(parse(json)).stream())
+                .filter(statement -> statement.path("Effect").asText().equals("Allow") && !isPublicRead(statement))
+                .toList();
+    }
+
+    /** Returns empty if no statement is left. */
+    static Optional<String> without(byte[] policy, Predicate<JsonNode> isRemoved) {
+        ObjectNode document = parse(policy);
+        List<JsonNode> kept =
+                statements(document).stream().filter(isRemoved.negate()).toList();
+        document.putArray(STATEMENT).addAll(kept);
+        return kept.isEmpty() ? Optional.empty() : Optional.of(document.toString());
     }
 
     private static boolean isPublicRead(JsonNode statement) {

@@ -42,7 +42,9 @@ final class UserCalls {
                     if (!enabled) {
                         requireOtherUser(request, name, "disable");
                     }
-                    return setSecret(name, secret).thenCompose(done -> enabled ? administration.show(name) : administration.enable(name, false));
+                    return setSecret(name, secret)
+                            .thenCompose(
+                                    done -> enabled ? administration.show(name) : administration.enable(name, false));
                 })
                 .thenApply(done -> AdminResponses.OK);
     }

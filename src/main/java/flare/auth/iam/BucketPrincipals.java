@@ -51,23 +51,29 @@ record BucketPrincipals(IdentityStore store) {
         return store.read(new Query.ListBuckets(Set.of(), "", after, PAGE_SIZE))
                 .thenCompose(page -> CompletableFuture.allOf(page.buckets().stream()
                                 .map(bucket -> store.read(new Query.GetBucket(bucket.name()))
-                                        .thenCompose(found -> found.map(info -> rewrite(info, name, holder)).orElseGet(CompletableFuture::allOf))
+                                        .thenCompose(found -> found.map(info -> rewrite(info, name, holder))
+                                                .orElseGet(CompletableFuture::allOf))
                                         .toCompletableFuture())
                                 .toArray(CompletableFuture<?>[]::new))
-                        .thenCompose(done -> page.next().map(next -> scan(name, holder, next)).orElseGet(CompletableFuture::allOf)));
+                        .thenCompose(done -> page.next()
+                                .map(next -> scan(name, holder, next))
+                                .orElseGet(CompletableFuture::allOf)));
     }
 
     private CompletionStage<Void> rewrite(BucketInfo bucket, UserName name, Optional<CanonicalId> holder) {
         Optional<byte[]> stored = bucket.document(BucketInfo.DocumentKind.POLICY);
-        Optional<byte[]> bound = stored.flatMap(json -> replace(json, name, holder.map(CanonicalId::value).orElse(REMOVED))
-                .flatMap(changed -> changed.length <= MAX_POLICY_BYTES ? Optional.of(changed) : replace(json, name, REMOVED)));
+        Optional<byte[]> bound = stored.flatMap(json -> replace(
+                        json, name, holder.map(CanonicalId::value).orElse(REMOVED))
+                .flatMap(changed ->
+                        changed.length <= MAX_POLICY_BYTES ? Optional.of(changed) : replace(json, name, REMOVED)));
         if (bound.isEmpty()) {
             return CompletableFuture.allOf();
         }
         // The policy was read first, so it cannot be meant for a user whom another node has created in the meantime.
         return store.read(new Query.FindUser(name))
                 .thenCompose(current -> current.map(UserInfo::id).equals(holder)
-                        ? store.submit(new Command.SetDocument(bucket.id(), BucketInfo.DocumentKind.POLICY, bound.map(Document::new)))
+                        ? store.submit(new Command.SetDocument(
+                                bucket.id(), BucketInfo.DocumentKind.POLICY, bound.map(Document::new)))
                         : CompletableFuture.allOf());
     }
 
@@ -84,12 +90,15 @@ record BucketPrincipals(IdentityStore store) {
         boolean isChanged = false;
         for (JsonNode statement : elements(policy.path("Statement"))) {
             boolean allows = statement.path("Effect").asText().equals("Allow");
-            for (Map.Entry<String, JsonNode> type : statement.path(allows ? "Principal" : "NotPrincipal").properties()) {
+            for (Map.Entry<String, JsonNode> type :
+                    statement.path(allows ? "Principal" : "NotPrincipal").properties()) {
                 List<JsonNode> principals = elements(type.getValue());
                 if (principals.contains(arn)) {
-                    type.setValue(JsonNodeFactory.instance.arrayNode().addAll(principals.stream()
-                            .map(principal -> principal.equals(arn) ? TextNode.valueOf(id) : principal)
-                            .toList()));
+                    type.setValue(JsonNodeFactory.instance
+                            .arrayNode()
+                            .addAll(principals.stream()
+                                    .map(principal -> principal.equals(arn) ? TextNode.valueOf(id) : principal)
+                                    .toList()));
                     isChanged = true;
                 }
             }

@@ -166,7 +166,8 @@ public final class UserService {
     /** Removes a user with all keys and policies. The user's buckets and objects remain and keep their owner id. */
     public CompletionStage<Void> remove(CanonicalId user) {
         return find(user)
-                .thenCompose(found -> found.map(new BucketPrincipals(store)::bindTo).orElseGet(CompletableFuture::allOf))
+                .thenCompose(
+                        found -> found.map(new BucketPrincipals(store)::bindTo).orElseGet(CompletableFuture::allOf))
                 .thenCompose(bound -> revoke(user, new Command.RemoveUser(user)));
     }
 

@@ -29,6 +29,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 
 /** Specs of the {@link IdentityCommand}s. */
@@ -117,6 +118,17 @@ final class IdentitySpecs {
                             from -> read(from.getChangeTrustRules()))
                     .checked(change -> checkSize(change.rules())),
             spec(
+                            IdentityCommand.RecordGrants.class,
+                            CommandCase.RECORD_GRANTS,
+                            (record, to) -> to.getRecordGrantsBuilder()
+                                    .setDeclaration(record.declaration())
+                                    .setGrants(encode(record.grants())),
+                            from -> new IdentityCommand.RecordGrants(
+                                    from.getRecordGrants().getDeclaration(),
+                                    decode(from.getRecordGrants().getGrants(), grant -> grant)))
+                    .since(FeatureLevel.DECLARED_GRANTS)
+                    .checked(IdentitySpecs::checkGrants),
+            spec(
                     IdentityCommand.SetSessionSecret.class,
                     CommandCase.SET_SESSION_SECRET,
                     (set, to) -> to.getSetSessionSecretBuilder()
@@ -165,6 +177,20 @@ final class IdentitySpecs {
                 size <= NamedPolicy.MAX_BYTES,
                 "size of policy " + put.name(),
                 size + " bytes, but the limit is " + NamedPolicy.MAX_BYTES);
+    }
+
+    private static void checkGrants(IdentityCommand.RecordGrants record) {
+        Change<String> grants = record.grants();
+        CommandCheck.require(
+                grants.add().size() + grants.remove().size() <= IdentityCommand.RecordGrants.MAX_GRANTS,
+                "number of grants",
+                grants.add().size() + grants.remove().size());
+        Stream.of(Set.of(record.declaration()), grants.add(), grants.remove())
+                .flatMap(Set::stream)
+                .forEach(text -> CommandCheck.require(
+                        !text.isEmpty() && text.length() <= IdentityCommand.RecordGrants.MAX_LENGTH,
+                        "length of a grant or of a declaration's name",
+                        text.length()));
     }
 
     private static void requireNotBuiltin(PolicyName name) {

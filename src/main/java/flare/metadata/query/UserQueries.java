@@ -40,6 +40,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -54,6 +56,7 @@ final class UserQueries {
                             .map(user -> queries.account(user, Optional.empty(), query.withPolicies())))
             .onQuery(Query.FindExternalUser.class, UserQueries::byOrigin)
             .onQuery(Query.GetRemovalTime.class, UserQueries::removalTime)
+            .onQuery(Query.ListDeclaredGrants.class, UserQueries::declaredGrants)
             .onQuery(Query.GetPolicy.class, (queries, query) -> queries.policy(query.name()))
             .onQuery(Query.ListPolicies.class, UserQueries::policies)
             .onQuery(Query.GetPolicyHolders.class, (queries, query) -> queries.holders(query.name()))
@@ -134,6 +137,18 @@ final class UserQueries {
     Optional<NamedPolicy> policy(PolicyName name) {
         return Optional.ofNullable(rows.get(Family.IDENTITY, IdentityRows.policy(name.value())))
                 .map(row -> decodePolicy(name, row));
+    }
+
+    private SortedMap<String, String> declaredGrants(Query.ListDeclaredGrants list) {
+        CopyQueries.checkLimit(list.limit());
+        SortedMap<String, String> found = new TreeMap<>();
+        IdentityRows.scan(
+                rows,
+                IdentityRows.DECLARED,
+                list.after(),
+                list.limit(),
+                (grant, row) -> found.put(grant, new String(row, StandardCharsets.UTF_8)));
+        return found;
     }
 
     List<NamedPolicy> policies(Query.ListPolicies list) {

@@ -29,6 +29,7 @@ import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
  * index/user/POLICY/USER            the user's id
  * index/group/POLICY/GROUP          empty
  * index/origin/PROVIDER/SUBJECT     the user's id
+ * declared/GRANT                    the name of the declaration that has given the grant
  * removed/name/USER                 the key of the user's row below, or empty for a local user
  * removed/origin/PROVIDER/SUBJECT   OriginRow with only the time of the removal
  * </pre>
@@ -37,6 +38,7 @@ public final class IdentityRows {
 
     public static final String POLICIES = "policy/";
     public static final String GROUPS = "group/";
+    public static final String DECLARED = "declared/";
     public static final String INDEXES = "index/";
 
     private IdentityRows() {}

@@ -36,7 +36,8 @@ final class PolicyCommands {
             .on(IdentityCommand.RemovePolicy.class, PolicyCommands::removePolicy)
             .on(IdentityCommand.ChangeGroup.class, PolicyCommands::changeGroup)
             .on(IdentityCommand.RemoveGroup.class, PolicyCommands::removeGroup)
-            .on(IdentityCommand.ChangeUser.class, PolicyCommands::changeUser);
+            .on(IdentityCommand.ChangeUser.class, PolicyCommands::changeUser)
+            .on(IdentityCommand.RecordGrants.class, PolicyCommands::recordGrants);
 
     private final ApplyContext entry;
     private final EntryBatch batch;
@@ -48,6 +49,17 @@ final class PolicyCommands {
         this.batch = entry.batch();
         this.counters = batch.counters();
         this.users = users;
+    }
+
+    Command.Done recordGrants(IdentityCommand.RecordGrants record) {
+        record.grants()
+                .remove()
+                .forEach(grant -> batch.delete(Family.IDENTITY, Keys.name(IdentityRows.DECLARED + grant)));
+        record.grants()
+                .add()
+                .forEach(grant -> batch.put(
+                        Family.IDENTITY, Keys.name(IdentityRows.DECLARED + grant), Keys.name(record.declaration())));
+        return new Command.Done();
     }
 
     Command.Done putPolicy(IdentityCommand.PutPolicy put) {

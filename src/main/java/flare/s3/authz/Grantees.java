@@ -78,7 +78,10 @@ public final class Grantees {
         ids.removeAll(Set.of(rootId, ""));
         ids.removeAll(stored.map(Policy::userIds).orElse(Set.of()));
         Set<String> storedNames = stored.map(Policy::userNames).orElse(Set.of());
-        Set<UserName> names = policy.userNames().stream().filter(name -> !storedNames.contains(name)).map(UserName::new).collect(Collectors.toSet());
+        Set<UserName> names = policy.userNames().stream()
+                .filter(name -> !storedNames.contains(name))
+                .map(UserName::new)
+                .collect(Collectors.toSet());
         return requireIds(ids, Fault.MALFORMED_ACCESS_POLICY)
                 .thenCompose(known -> users.existing(names))
                 .thenAccept(known -> names.stream()

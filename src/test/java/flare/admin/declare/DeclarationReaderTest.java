@@ -34,7 +34,7 @@ class DeclarationReaderTest {
             "hunter2-hunter2\r\n");
 
     static Declaration read(String text) {
-        ApplyRequest request = new ApplyRequest(null, text, FILES, Map.of("SECRET", "hunter2-variable"));
+        ApplyRequest request = new ApplyRequest(null, text, FILES, Map.of("SECRET", "hunter2-variable"), null);
         return DeclarationReader.read("state.conf", text, new SentInputs(request), Optional.of("root"));
     }
 
@@ -143,7 +143,7 @@ class DeclarationReaderTest {
 
     @Test
     void limitsTheTotalSizeOfSubstitutedVariables() {
-        ApplyRequest request = new ApplyRequest(null, "", Map.of(), Map.of("LARGE", "x".repeat(100_000)));
+        ApplyRequest request = new ApplyRequest(null, "", Map.of(), Map.of("LARGE", "x".repeat(100_000)), null);
         String text = "buckets.abc.cors = " + "${LARGE}".repeat(11);
 
         assertThatThrownBy(() -> DeclarationReader.read("state.conf", text, new SentInputs(request), Optional.empty()))

@@ -10,8 +10,10 @@ import flare.auth.iam.UserService;
 import flare.config.Settings;
 import flare.config.oidc.OidcSettings;
 import flare.metadata.ClusterSettings;
+import flare.metadata.Command;
 import flare.metadata.FeatureLevel;
 import flare.metadata.InMemoryMetadata;
+import flare.model.user.Change;
 import flare.model.user.GroupName;
 import flare.model.user.PolicyName;
 import flare.model.user.UserInfo;
@@ -88,6 +90,80 @@ class DeclaredIdentityTest {
                         "user anna: add trust rule for k8s {sub=one}");
         assertThat(applied(EVERYTHING)).isEmpty();
         assertThat(applied("groups.ops {}, users.anna {}")).isEmpty();
+    }
+
+    @Test
+    void withdrawsOmittedListsAndRestoresThemWhenTheyReturn() {
+        applied("name = a\n" + EVERYTHING);
+        users().policies()
+                .changeUser(anna().id(), Change.adding(List.of(new PolicyName("readonly"))), Change.none())
+                .toCompletableFuture()
+                .join();
+
+        assertThat(applied("name = b, users.anna {}")).isEmpty();
+        assertThat(applied("name = a, users.anna {}"))
+                .containsExactly(
+                        "user anna: disable key k",
+                        "group ops: detach policy backups",
+                        "user anna: remove trust rule for k8s {sub=one}",
+                        "user anna: detach policy own-keys, leave group ops");
+        assertThat(anna().attachedPolicies()).containsExactly(new PolicyName("readonly"));
+        assertThat(applied("name = a, users.anna {}")).isEmpty();
+        assertThat(applied("name = a\n" + EVERYTHING)).contains("user anna: enable key k");
+    }
+
+    @Test
+    void aUserCanMoveToAnotherDeclarationInEitherOrder() {
+        applied("name = a\n" + EVERYTHING);
+        applied("name = b\n" + EVERYTHING);
+        assertThat(applied("name = a")).isEmpty();
+
+        assertThat(applied("name = b")).contains("user anna: disable");
+        assertThat(applied("name = c\n" + EVERYTHING)).contains("user anna: enable");
+    }
+
+    @Test
+    void aWithdrawalRespectsWhatAnOperatorDidByHand() {
+        applied("name = a\n" + EVERYTHING);
+        applied("name = a");
+        users().enable(anna().id(), true).toCompletableFuture().join();
+        assertThat(applied("name = a")).isEmpty();
+        assertThat(applied("name = a")).isEmpty();
+
+        applied("name = a\n" + EVERYTHING);
+        users().enable(anna().id(), false).toCompletableFuture().join();
+        applied("name = a");
+        applied("name = a\n" + EVERYTHING);
+        assertThat(anna().enabled()).isFalse();
+    }
+
+    @Test
+    void aWithdrawalNeverLiftsADeny() {
+        applied("""
+                name = a, users.anna { policies = [guard, readwrite] }
+                policies.guard.Statement { Effect = Deny, Action = "s3:DeleteObject", Resource = "*" }""");
+
+        assertThat(apply("name = a").problems()).singleElement().asString().contains("guard", "has a Deny");
+        assertThat(anna().policies()).containsOnlyKeys(new PolicyName("guard"));
+        assertThat(applied("name = a, users.anna.policies = []")).containsExactly("user anna: remove policy guard");
+    }
+
+    @Test
+    void recordsTheGrantsOnceTheFeatureLevelAllowsIt(@TempDir Path directory) throws IOException {
+        startAtLevel(FeatureLevel.DECLARED_GRANTS - 1);
+        Path file = Files.writeString(directory.resolve("state.conf"), "name = a, users.anna.policies = [readonly]");
+        Settings settings = Settings.load("flare.declare.file = \"" + file + "\"");
+        DeclarationKeeper keeper = new DeclarationKeeper(
+                new ConfiguredDeclaration(settings.declare(), Optional.empty(), List.of()), applier());
+        keeper.apply();
+        assertThat(applied("name = a")).isEmpty();
+
+        metadata.submit(new Command.RaiseFeatureLevel(FeatureLevel.DECLARED_GRANTS), Duration.ofSeconds(5))
+                .toCompletableFuture()
+                .join();
+        keeper.poll();
+
+        assertThat(applied("name = a")).containsExactly("user anna: remove policy readonly");
     }
 
     @Test

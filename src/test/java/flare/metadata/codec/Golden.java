@@ -57,7 +57,8 @@ enum Golden {
     RENAME("level-12-rename", GoldenRename::entry),
     HISTORY("level-12-history", GoldenHistory::entry),
     RESTORE_RULES("level-13-restore-rules", GoldenHistory::withRules),
-    NAMED_KEYS("level-12-named-keys", GoldenNamedKeys::entry);
+    NAMED_KEYS("level-12-named-keys", GoldenNamedKeys::entry),
+    DECLARED_GRANTS("level-13-declared-grants", GoldenDeclaredGrants::entry);
 
     /** The log position of every entry except the first. */
     static final Position SECOND = new Position(3, 2);

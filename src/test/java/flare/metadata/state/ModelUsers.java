@@ -36,6 +36,7 @@ final class ModelUsers {
     private final TreeMap<CanonicalId, ModelUser> all = new TreeMap<>();
     private final ModelPolicies shared = new ModelPolicies(all.values());
 
+    private final TreeMap<String, String> declaredGrants = new TreeMap<>();
     private final Map<UserName, ModelUser> removedByName = new HashMap<>();
     private final Map<List<String>, Long> removalMillisByAccount = new HashMap<>();
 
@@ -48,7 +49,10 @@ final class ModelUsers {
         if (level >= 12 && command instanceof IdentityCommand.LogInExternal logIn) {
             ModelEntry.require(logIn.login().source() != ExternalLogin.Source.UNKNOWN, Fault.UNAVAILABLE, "no source");
         }
-        if (command instanceof Command.RemoveUser remove) {
+        if (command instanceof IdentityCommand.RecordGrants record) {
+            declaredGrants.keySet().removeAll(record.grants().remove());
+            record.grants().add().forEach(grant -> declaredGrants.put(grant, record.declaration()));
+        } else if (command instanceof Command.RemoveUser remove) {
             ModelUser user = get(remove.user());
             all.remove(remove.user());
             if (level >= 12
@@ -314,6 +318,7 @@ final class ModelUsers {
                 || query instanceof Query.GetAccount
                 || query instanceof Query.FindExternalUser
                 || query instanceof Query.GetRemovalTime
+                || query instanceof Query.ListDeclaredGrants
                 || query instanceof Query.GetUser
                 || query instanceof Query.FindUser
                 || query instanceof Query.GetDisplayNames
@@ -337,6 +342,11 @@ final class ModelUsers {
                     .map(ModelUser::info);
         } else if (query instanceof Query.GetRemovalTime get) {
             return removalMillisByAccount.getOrDefault(List.of(get.provider(), get.subject()), 0L);
+        } else if (query instanceof Query.ListDeclaredGrants list) {
+            return declaredGrants.tailMap(list.after(), false).entrySet().stream()
+                    .limit(list.limit())
+                    .collect(Collectors.toMap(
+                            Map.Entry::getKey, Map.Entry::getValue, (first, second) -> first, TreeMap::new));
         } else if (query instanceof Query.GetUser get) {
             return find(user -> user.id().equals(get.id()));
         } else if (query instanceof Query.FindUser find) {

@@ -48,7 +48,7 @@ final class RandomIdentities {
     Command<?> command() {
         int number = random.nextInt(RandomUsers.USERS);
         CanonicalId user = RandomUsers.id(number);
-        return switch (random.nextInt(16)) {
+        return switch (random.nextInt(17)) {
             case 0, 1 -> new IdentityCommand.PutPolicy(one(POLICIES), document());
             case 2 -> new IdentityCommand.RemovePolicy(one(POLICIES));
             case 3, 4 -> new IdentityCommand.ChangeGroup(one(GROUPS), change(POLICIES), random.nextInt(4) > 0);
@@ -58,6 +58,8 @@ final class RandomIdentities {
             case 10, 11 -> new IdentityCommand.PutKey(user, key(), options(), one(List.of(KeyMode.values())));
             case 12 -> new IdentityCommand.ChangeTrustRules(user, change(RULES));
             case 13 -> new IdentityCommand.SetSessionSecret(user, SessionSecret.random(random), random.nextBoolean());
+            case 14 ->
+                new IdentityCommand.RecordGrants(one(List.of("first", "second")), change(List.of("a", "a/b", "c")));
             default -> new IdentityCommand.LogInExternal(login(user), SessionSecret.random(random));
         };
     }

@@ -194,6 +194,8 @@ final class StateDump {
         }
         queries.add(new Query.ListPolicies("", 2));
         queries.add(new Query.ListGroups());
+        queries.add(new Query.ListDeclaredGrants("", 2));
+        queries.add(new Query.ListDeclaredGrants("a", 2));
     }
 
     /** Dumps all open uploads and their parts in small pages. */

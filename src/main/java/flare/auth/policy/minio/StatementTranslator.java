@@ -82,8 +82,9 @@ final class StatementTranslator {
                     + " as MinIO does";
             String consequence = allows ? "the statement is left out" : "the Deny applies without it";
             if (source != Source.EXPORT && translated.lacksOnlyClaims()) {
-                throw new IllegalArgumentException("Statement " + number + ": " + problem + ". Remove the statement. To"
-                        + " select people by a claim, map the provider's groups to groups in Flare, and attach a policy to those");
+                throw new IllegalArgumentException(
+                        "Statement " + number + ": " + problem + ". Remove the statement. To"
+                                + " select people by a claim, map the provider's groups to groups in Flare, and attach a policy to those");
             }
             noteInexact(problem, consequence);
             if (allows) {

@@ -1,0 +1,118 @@
+package flare.admin.declare;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import flare.model.BucketName;
+import flare.model.user.AccessCredentials;
+import flare.model.user.TrustRule;
+import flare.model.user.UserName;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.UUID;
+
+/**
+ * A piece of access that a declaration gives. The metadata stores its {@link #key} with the name of the declaration that
+ * gave it last (decision 0098).
+ *
+ * @param holder the name of a bucket, group or user
+ * @param detail distinguishes the grants of one kind to one holder
+ */
+record Grant(Kind kind, String holder, String detail) {
+
+    /** The names are stored, so they must never change. */
+    enum Kind {
+        PUBLIC,
+        /** An Allow in a bucket policy. */
+        STATEMENT,
+        GROUP_POLICY,
+        INLINE_POLICY,
+        ATTACHED_POLICY,
+        MEMBERSHIP,
+        TRUST_RULE,
+        KEY,
+        /** The setting {@code enabled = true}. */
+        ENABLED,
+        /** Marks a user whom a withdrawal has disabled, so that declaring the user again undoes that. */
+        DISABLED_USER,
+        /** The same mark for a key. */
+        DISABLED_KEY
+    }
+
+    static Grant of(Kind kind, Object holder) {
+        return of(kind, holder, "");
+    }
+
+    static Grant of(Kind kind, Object holder, Object detail) {
+        return new Grant(kind, holder.toString(), detail.toString());
+    }
+
+    /** A key with another secret is another grant. */
+    static Grant ofKey(UserName user, AccessCredentials key) {
+        return of(Kind.KEY, user, key.accessKey() + " " + fingerprint(key.secret()));
+    }
+
+    static Grant ofTrust(UserName user, TrustRule rule) {
+        return of(Kind.TRUST_RULE, user, fingerprint(rule.provider() + new TreeMap<>(rule.claims())));
+    }
+
+    static Grant ofStatement(BucketName bucket, JsonNode statement) {
+        return of(Kind.STATEMENT, bucket, fingerprint(statement.toString()));
+    }
+
+    static Set<Grant> allOf(Declaration declaration) {
+        Set<Grant> grants = new HashSet<>();
+        for (Declaration.Bucket bucket : declaration.buckets()) {
+            if (bucket.publicRead().orElse(false)) {
+                grants.add(of(Kind.PUBLIC, bucket.name()));
+            }
+            PolicyText.allows(bucket.document(BucketSetting.POLICY).map(json -> json.getBytes(UTF_8)))
+                    .forEach(statement -> grants.add(ofStatement(bucket.name(), statement)));
+        }
+        for (Declaration.Group group : declaration.groups()) {
+            group.policies().orElse(Set.of()).forEach(name -> grants.add(of(Kind.GROUP_POLICY, group.name(), name)));
+        }
+        for (Declaration.User user : declaration.users()) {
+            UserName name = user.name();
+            user.policies()
+                    .orElse(Map.of())
+                    .keySet()
+                    .forEach(policy -> grants.add(of(Kind.INLINE_POLICY, name, policy)));
+            user.attachedPolicies()
+                    .orElse(Set.of())
+                    .forEach(policy -> grants.add(of(Kind.ATTACHED_POLICY, name, policy)));
+            user.groups().orElse(Set.of()).forEach(group -> grants.add(of(Kind.MEMBERSHIP, name, group)));
+            user.trust().orElse(Set.of()).forEach(rule -> grants.add(ofTrust(name, rule)));
+            user.keys().orElse(List.of()).forEach(key -> grants.add(ofKey(name, key.credentials())));
+            if (user.enabled().orElse(false)) {
+                grants.add(of(Kind.ENABLED, name));
+            }
+        }
+        return grants;
+    }
+
+    static Grant parse(String key) {
+        String[] parts = key.split("/", 3);
+        return new Grant(Kind.valueOf(parts[0]), parts[1], parts[2]);
+    }
+
+    String key() {
+        return kind + "/" + holder + "/" + detail;
+    }
+
+    boolean isOfUser(UserName user) {
+        return holder.equals(user.value())
+                && !Set.of(Kind.PUBLIC, Kind.STATEMENT, Kind.GROUP_POLICY).contains(kind);
+    }
+
+    boolean isMark() {
+        return kind == Kind.DISABLED_USER || kind == Kind.DISABLED_KEY;
+    }
+
+    private static String fingerprint(String text) {
+        return UUID.nameUUIDFromBytes(text.getBytes(UTF_8)).toString();
+    }
+}
