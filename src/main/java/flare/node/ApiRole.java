@@ -34,6 +34,7 @@ import flare.metadata.WorkerCursor;
 import flare.node.disks.ManagedDisks;
 import flare.node.process.Await;
 import flare.node.process.ShutdownStack;
+import flare.object.ReclaimableSpace;
 import flare.object.common.ObjectEnvironment;
 import flare.object.service.MetadataBucketService;
 import flare.object.service.StreamingObjectService;
@@ -147,6 +148,7 @@ final class ApiRole {
                 objects,
                 new MetadataBucketService(environment),
                 objects.multipart(),
+                ReclaimableSpace.of(metadata, nodes.map()::trashBytes, nodes.map()::hasNearlyFullNode),
                 new ChangeReaders(metadata, settings, heap, environment.materializer()),
                 users,
                 providers);

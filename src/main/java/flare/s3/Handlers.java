@@ -9,6 +9,7 @@ import flare.model.BucketName;
 import flare.model.BucketRef;
 import flare.model.ObjectKey;
 import flare.object.ObjectService;
+import flare.object.ReclaimableSpace;
 import flare.s3.authz.Authorization;
 import flare.s3.authz.AuthorizedRequest;
 import flare.s3.authz.Authorizer;
@@ -93,6 +94,7 @@ final class Handlers {
     private final StsEndpoint sts;
     private final Authorizer authorizer;
     private final ObjectService service;
+    private final ReclaimableSpace reclaimable;
 
     Handlers(
             Services services,
@@ -104,6 +106,7 @@ final class Handlers {
         this.authorizer = new BlockedEncryption(
                 new Authorization(services, settings.s3(), minio, clock, access.isOpen()), services.buckets());
         this.service = services.objects();
+        this.reclaimable = services.reclaimable();
         ObjectService objects = service;
 
         this.names = new ServerNames(settings);
@@ -156,6 +159,10 @@ final class Handlers {
     /** Returns true if memory for uploads is scarce, in which case slow uploads time out sooner. */
     boolean isUnderPressure() {
         return service.isUnderPressure();
+    }
+
+    ReclaimableSpace reclaimable() {
+        return reclaimable;
     }
 
     Authorizer authorizer() {

@@ -207,7 +207,11 @@ public final class S3Endpoint implements Function<HttpRequest, CompletionStage<H
                 request,
                 headers,
                 exchange -> handle(exchange, headers, routing, authenticator)
-                        .exceptionally(failure -> errorResponse(exchange, failure)));
+                        .exceptionallyCompose(failure -> handlers.reclaimable()
+                                .classify(
+                                        S3Errors.of(failure),
+                                        exchange.body().declaredLength().orElse(0L))
+                                .thenApply(error -> errorResponse(exchange, error))));
     }
 
     /** Runs a handler that never fails, discards the unread request body, and records the request. */

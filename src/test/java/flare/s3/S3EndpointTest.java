@@ -215,6 +215,19 @@ class S3EndpointTest {
     }
 
     @Test
+    void asksClientsToRetryWhileDeletedDataFillsTheDisks() throws IOException {
+        port.objects.putFault = Optional.of(Fault.INSUFFICIENT_STORAGE);
+        port.deletedBytes.set(4);
+        try (RawClient raw = port.connect()) {
+            raw.send("PUT /object/refused HTTP/1.1\r\nHost: x\r\nContent-Length: 4\r\n\r\nsome");
+            assertThat(raw.response().status()).isEqualTo(503);
+        } finally {
+            port.objects.putFault = Optional.empty();
+            port.deletedBytes.set(0);
+        }
+    }
+
+    @Test
     void respondsAndClosesAfterRejectingLargeBody() throws IOException {
         port.objects.putFault = Optional.of(Fault.INSUFFICIENT_STORAGE);
         try (RawClient raw = port.connect()) {

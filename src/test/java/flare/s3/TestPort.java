@@ -6,6 +6,7 @@ import flare.config.Settings;
 import flare.http.server.HttpServer;
 import flare.http.tls.ServedCertificate;
 import flare.metadata.InMemoryMetadata;
+import flare.object.ReclaimableSpace;
 import flare.s3.wire.Services;
 import flare.sync.events.listen.ChangeReaders;
 import flare.telemetry.FinishedRequest;
@@ -22,7 +23,9 @@ import java.net.http.HttpResponse;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicLong;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.http.javadsl.settings.ServerSettings;
 import org.apache.pekko.stream.Materializer;
@@ -38,6 +41,7 @@ public final class TestPort implements AutoCloseable {
 
     final ActorTestKit kit = ActorTestKit.create();
     final Materializer materializer = Materializer.createMaterializer(kit.system());
+    final AtomicLong deletedBytes = new AtomicLong();
     public final MemoryObjectService objects = new MemoryObjectService(materializer);
     final UserService users;
     final Settings settings;
@@ -72,6 +76,8 @@ public final class TestPort implements AutoCloseable {
                                 objects,
                                 objects.buckets,
                                 new NoUploads(),
+                                new ReclaimableSpace(
+                                        () -> CompletableFuture.completedStage(deletedBytes.get()), System::nanoTime),
                                 new ChangeReaders(
                                         new InMemoryMetadata(), settings, MemoryBudget.unbounded(), materializer),
                                 users,

@@ -52,6 +52,21 @@ public final class NodeMap {
                 .count();
     }
 
+    /** Returns true if a node has less than twice its reserve free. */
+    public boolean hasNearlyFullNode() {
+        return views.stream()
+                .filter(NodeView::responding)
+                .anyMatch(view -> view.space().freeBytes() < 2 * view.space().reserveBytes());
+    }
+
+    /** Returns the size of the deleted copies on the nodes that respond to probes. */
+    public long trashBytes() {
+        return views.stream()
+                .filter(NodeView::responding)
+                .mapToLong(view -> Math.max(0, view.space().trashBytes()))
+                .sum();
+    }
+
     /** Returns the time at which an unhealthy node failed, or empty if this process has never seen the node healthy. */
     public Optional<Instant> failedAt(NodeId node) {
         return Optional.ofNullable(failures.get(node));

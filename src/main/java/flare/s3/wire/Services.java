@@ -5,12 +5,14 @@ import flare.auth.oidc.Providers;
 import flare.object.BucketService;
 import flare.object.MultipartService;
 import flare.object.ObjectService;
+import flare.object.ReclaimableSpace;
 import flare.sync.events.listen.ChangeReaders;
 
 public record Services(
         ObjectService objects,
         BucketService buckets,
         MultipartService uploads,
+        ReclaimableSpace reclaimable,
         ChangeReaders changes,
         UserService users,
         Providers providers) {}

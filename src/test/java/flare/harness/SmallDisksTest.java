@@ -1,0 +1,133 @@
+package flare.harness;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Overwrites a few objects until they have used the space of six small disks several times. Needs root. */
+@Tag("full")
+class SmallDisksTest {
+
+    private static final int MEBIBYTES = 160;
+    private static final int INLINE_BYTES = 4_000;
+    private static final int NO_SPACE = 507;
+    private static final Duration LIMIT = Duration.ofMinutes(1);
+
+    private HardDisks disks;
+    private ServerProcess server;
+    private ObjectClient client;
+
+    @BeforeEach
+    void start(@TempDir Path directory) throws IOException {
+        disks = new HardDisks(directory, 6, MEBIBYTES);
+        server = disks.server.jvm("-Xmx256m", "-XX:TieredStopAtLevel=1").start().awaitReady();
+        client = new ObjectClient(() -> server.object("/"));
+    }
+
+    @AfterEach
+    void stop() throws IOException {
+        if (disks != null) {
+            disks.close();
+        }
+    }
+
+    @Test
+    void raftLogDoesNotFillTheDisks() throws IOException {
+        assertThat(overwrite(32, 100, INLINE_BYTES, 45_000)).containsOnlyKeys(200);
+
+        assertThat(raftLogBytes()).isPositive();
+        Admin.reclaim(server);
+        // Each of the five voters keeps its open segment.
+        await().atMost(LIMIT).until(this::raftLogBytes, bytes -> bytes <= 5 * (2 << 20));
+    }
+
+    @Test
+    void overwritesAreNotRefusedWhileDeletedDataFillsTheDisks() {
+        assertThat(overwrite(4, 5, 8 << 20, 200)).doesNotContainKey(NO_SPACE);
+        assertThat(overwrite(16, 100, 200_000, 4_000)).doesNotContainKey(NO_SPACE);
+    }
+
+    @Test
+    void deletesWorkAfterInlineObjectsHaveFilledTheDisks() throws IOException {
+        for (Path disk : server.disks()) {
+            Files.write(disk.resolve("ballast"), new byte[115 << 20]);
+        }
+        AtomicInteger keys = new AtomicInteger();
+        inParallel(32, () -> {
+            int key = keys.getAndIncrement();
+            return client.put("k" + key, new Body(key, INLINE_BYTES).bytes()) == 200;
+        });
+        inParallel(32, () -> {
+            int key = keys.decrementAndGet();
+            assertThat(client.delete("k" + key)).isEqualTo(204);
+            return key > 0;
+        });
+        assertThat(server.log()).doesNotContain("No space left");
+    }
+
+    private long raftLogBytes() throws IOException {
+        return Admin.get(server, "/admin/space").path("raftLogBytes").asLong();
+    }
+
+    /** Repeats each rejected write until it is stored or gets 507. Returns the number of responses by status. */
+    private Map<Integer, Integer> overwrite(int clients, int keys, int bytes, int writes) {
+        Map<Integer, Integer> statuses = new ConcurrentSkipListMap<>();
+        AtomicInteger stored = new AtomicInteger();
+        inParallel(clients, () -> {
+            int number = stored.get();
+            int status = client.put("k" + number % keys, new Body(number, bytes).bytes());
+            statuses.merge(status, 1, Integer::sum);
+            if (status != 200) {
+                Sleep.millis(100);
+            }
+            return !statuses.containsKey(NO_SPACE) && stored.addAndGet(status == 200 ? 1 : 0) < writes;
+        });
+        return statuses;
+    }
+
+    private interface Step {
+        /** Returns true to continue. */
+        boolean run() throws IOException;
+    }
+
+    private static void inParallel(int clients, Step step) {
+        ExecutorService threads = Executors.newFixedThreadPool(clients);
+        try {
+            CompletableFuture.allOf(IntStream.range(0, clients)
+                            .mapToObj(client -> CompletableFuture.runAsync(() -> repeat(step), threads))
+                            .toArray(CompletableFuture[]::new))
+                    .orTimeout(LIMIT.multipliedBy(2).toSeconds(), TimeUnit.SECONDS)
+                    .join();
+        } finally {
+            threads.shutdownNow();
+        }
+    }
+
+    private static void repeat(Step step) {
+        try {
+            while (step.run()) {
+                // The condition does the work.
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}
