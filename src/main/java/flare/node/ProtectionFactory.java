@@ -1,11 +1,8 @@
 package flare.node;
 
+import flare.background.repair.Protection;
 import flare.background.repair.Repair;
-import flare.background.repair.nodes.FormerNodeDrain;
-import flare.background.repair.nodes.ProtectionGoal;
-import flare.background.repair.nodes.ProtectionWorker;
 import flare.background.worker.BlockingMetadata;
-import flare.config.CodingSettings;
 import flare.config.Settings;
 import flare.metadata.ClusterSettings;
 import flare.metadata.FeatureLevel;
@@ -33,7 +30,7 @@ final class ProtectionFactory {
     private final OpenedMetadata opened;
     private final KnownNodes nodes;
     private final BlockingMetadata metadata;
-    private final ProtectionGoal goal;
+    private final Protection protection;
 
     ProtectionFactory(Settings settings, OpenedMetadata opened, KnownNodes nodes) {
         this.settings = settings;
@@ -41,22 +38,12 @@ final class ProtectionFactory {
         this.nodes = nodes;
         this.metadata =
                 new BlockingMetadata(opened.metadata(), settings.repair().callTimeout());
-        CodingSettings.Domain domain = settings.coding().failureDomain();
-        this.goal = new ProtectionGoal(
-                settings.object().copies(),
-                settings.coding().choice(),
-                domain == CodingSettings.Domain.ZONE
-                        || (domain == CodingSettings.Domain.AUTO
-                                && !settings.raft().peers().isEmpty()
-                                && !settings.node().disks().isEmpty()),
-                domain == CodingSettings.Domain.DISK);
+        this.protection = new Protection(metadata, nodes.map(), settings);
     }
 
     void addWorker(RepairFactory repair, InitialDisks disks) {
-        Duration interval = settings.repair().interval();
-        ProtectionWorker.Nodes known = new ProtectionWorker.Nodes(
-                nodes.map()::find, () -> disks.describeMissing().isPresent());
-        repair.withLeaderWorker(term -> new ProtectionWorker(metadata, goal, known, interval, System::nanoTime));
+        repair.withLeaderWorker(
+                term -> protection.createWorker(() -> disks.describeMissing().isPresent()));
     }
 
     /** Empties the data nodes of a single directory that has become a disk, if this process has any. */
@@ -64,11 +51,10 @@ final class ProtectionFactory {
         if (former.isEmpty()) {
             return;
         }
-        FormerNodeDrain drain = new FormerNodeDrain(metadata, goal, former::contains, nodes.map()::nodes);
         CompletableFuture<Boolean> removed = new CompletableFuture<>();
         Runnable step = () -> {
             try {
-                if (drain.step()) {
+                if (protection.drainFormerNodes(former::contains)) {
                     removed.complete(true);
                 }
             } catch (FlareException e) {
@@ -104,14 +90,16 @@ final class ProtectionFactory {
 
     private boolean mayGetRedundancy(Repair repair) {
         ClusterSettings current = nodes.clusterSettings();
-        if (current.wantedCopies() > 1 || !goal.lacksRedundancy(current)) {
+        if (current.wantedCopies() > 1
+                || (settings.object().copies() == 1
+                        && settings.coding().choice().isOff())) {
             return false;
         }
         try {
             boolean hasGivenUp = repair.progress().stream()
                     .anyMatch(worker ->
                             worker.worker().equals(WorkerCursor.PROTECT) && worker.left() == 0 && worker.done() == 0);
-            return (!hasGivenUp && goal.withoutChosen(metadata, current).lacksRedundancy(current))
+            return (!hasGivenUp && protection.lacksRedundancy(current))
                     || metadata.read(new Query.GetCluster())
                                     .orElseThrow()
                                     .settings()

@@ -51,6 +51,7 @@ import flare.data.health.NodeMap;
 import flare.data.health.NodeMapActor;
 import flare.data.health.NodeView;
 import flare.metadata.Metadata;
+import flare.metadata.Query;
 import flare.metadata.WorkerCursor;
 import flare.model.Fault;
 import flare.model.FlareException;
@@ -244,10 +245,17 @@ public final class Repair {
         }
         OptionalLong term = dependencies.metadata().status().leadingTerm();
         if (term.isEmpty()) {
-            return CompletableFuture.failedStage(new FlareException(
-                    Fault.UNAVAILABLE,
-                    "Reclaim can only run on the Raft leader, which is "
-                            + dependencies.metadata().status().leader().orElse("unknown")));
+            String leader = dependencies.metadata().status().leader().orElse("unknown");
+            return dependencies
+                    .metadata()
+                    .read(new Query.GetWorker(WorkerCursor.RECLAIM))
+                    .thenApply(state -> {
+                        throw state.paused()
+                                ? new FlareException(Fault.CONFLICT, WorkerCursor.RESTORED)
+                                : new FlareException(
+                                        Fault.UNAVAILABLE,
+                                        "Reclaim can only run on the Raft leader, which is " + leader);
+                    });
         }
         Executor blocking = system.dispatchers().lookup(DispatcherSelector.blocking());
         ReclaimNow now = new ReclaimNow(
