@@ -127,7 +127,7 @@ visit('lets a user who may not list buckets open one by its name', async (page) 
     ['users/cleo/policies/own', { Version: '2012-10-17', Statement }],
   ]) {
     const headers = { 'Content-Type': 'application/json' };
-    const response = await closed.callAdmin(path, { method: 'PUT', headers, body: JSON.stringify(body) });
+    const response = await closed.callAdmin(String(path), { method: 'PUT', headers, body: JSON.stringify(body) });
     assert.ok(response.ok, await response.text());
   }
   await page.context().clearCookies();
