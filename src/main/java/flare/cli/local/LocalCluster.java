@@ -1,5 +1,6 @@
 package flare.cli.local;
 
+import flare.config.AdminSettings;
 import flare.config.NodeSettings;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -30,10 +31,16 @@ public final class LocalCluster {
     private LocalCluster(ClusterDirectory directory, ClusterPlan plan) {
         this.directory = directory;
         this.plan = plan;
-        this.probe = new NodeProbe(
-                plan.network().separatesNodes()
-                        ? Optional.of(directory.readSecret(directory.adminToken()))
-                        : Optional.empty());
+        this.probe = new NodeProbe(this::findToken);
+    }
+
+    /** On loopback, a node has a token only if it was given root credentials. */
+    private Optional<String> findToken(LocalNode node) {
+        return plan.network().separatesNodes()
+                ? Optional.of(directory.readSecret(directory.adminToken()))
+                : Optional.of(directory.data(node).resolve(AdminSettings.TOKEN_FILE))
+                        .filter(Files::exists)
+                        .map(directory::readSecret);
     }
 
     /** Chooses the plan of a new or resumed cluster. Throws if the request conflicts with the existing cluster. */

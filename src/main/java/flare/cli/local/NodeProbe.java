@@ -3,13 +3,13 @@ package flare.cli.local;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
-import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.function.Function;
 
 /** Queries the state of nodes through their admin ports. */
 final class NodeProbe {
@@ -23,16 +23,16 @@ final class NodeProbe {
             .version(HttpClient.Version.HTTP_1_1)
             .connectTimeout(Duration.ofSeconds(2))
             .build();
-    private final Optional<String> token;
+    private final Function<LocalNode, Optional<String>> tokens;
 
-    NodeProbe(Optional<String> token) {
-        this.token = token;
+    NodeProbe(Function<LocalNode, Optional<String>> tokens) {
+        this.tokens = tokens;
     }
 
     /** Returns the reason why the node is not ready, or empty if it is ready. */
     Optional<String> notReadyReason(LocalNode node) {
         try {
-            HttpResponse<String> response = get(node.admin().resolve("/health/ready"));
+            HttpResponse<String> response = get(node, "/health/ready");
             if (response.statusCode() == 200) {
                 return Optional.empty();
             }
@@ -48,7 +48,7 @@ final class NodeProbe {
             return false;
         }
         try {
-            return JSON.readTree(get(node.admin().resolve("/admin/status")).body())
+            return JSON.readTree(get(node, "/admin/status").body())
                     .path("raft")
                     .path("leading")
                     .asBoolean();
@@ -57,9 +57,10 @@ final class NodeProbe {
         }
     }
 
-    private HttpResponse<String> get(URI target) throws IOException {
-        HttpRequest.Builder request = HttpRequest.newBuilder(target).timeout(TIMEOUT);
-        token.ifPresent(value -> request.header("Authorization", "Bearer " + value));
+    private HttpResponse<String> get(LocalNode node, String path) throws IOException {
+        HttpRequest.Builder request =
+                HttpRequest.newBuilder(node.admin().resolve(path)).timeout(TIMEOUT);
+        tokens.apply(node).ifPresent(value -> request.header("Authorization", "Bearer " + value));
         try {
             return http.send(request.build(), BodyHandlers.ofString());
         } catch (InterruptedException e) {
