@@ -54,7 +54,7 @@ public record RenameHandler(ObjectService objects) {
                 .thenCompose(unambiguous -> find(object))
                 .thenCompose(found -> {
                     try {
-                        found.ifPresent(check);
+                        found.ifPresent(check.andThen(this::requireEncryptedIfAutomatic));
                     } catch (FlareException error) {
                         // Without a version, only a retry succeeds. Its source may have been written again.
                         return token == 0 || error.fault() != Fault.PRECONDITION_FAILED
@@ -64,6 +64,16 @@ public record RenameHandler(ObjectService objects) {
                     }
                     return submit.apply(found.map(ObjectInfo::version).orElse(0L));
                 });
+    }
+
+    /** The state machine checks the bucket's rules, but does not know this setting of the server. */
+    private void requireEncryptedIfAutomatic(ObjectInfo source) {
+        if (objects.encryptionDefaults().automatic() && source.extras().encryption().isEmpty()) {
+            throw new FlareException(
+                    Fault.INVALID_REQUEST,
+                    "The object is not encrypted, but the server now encrypts all new objects. A rename cannot change"
+                            + " its encryption, so copy it to the new key and delete it");
+        }
     }
 
     /** The error would otherwise name the key in the request's path, which is the destination. */

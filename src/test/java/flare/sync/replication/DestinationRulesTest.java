@@ -1,6 +1,10 @@
 package flare.sync.replication;
 
+import java.nio.charset.StandardCharsets;
+import java.util.Base64;
+import java.nio.file.Path;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import flare.util.Json;
 import java.io.IOException;
@@ -94,6 +98,29 @@ class DestinationRulesTest extends TwoSitesFixture {
 
         assertThat(west.header(path("key"), ENCRYPTION)).isEqualTo("AES256");
         assertThat(anonymousStatus("key")).isEqualTo(403);
+    }
+
+    @Test
+    void automaticEncryptionAppliesToRestoresAndRenames() throws IOException {
+        Path data = directory.resolve("automatic");
+        try (Site site = new Site(data, "")) {
+            site.send("PUT", "/plain", "");
+            site.run(0, "history enable plain --keep 1d");
+            site.put("/plain/kept", "text");
+            site.put("/plain/deleted", "text");
+            site.send("DELETE", "/plain/deleted", "");
+        }
+        String key = "default:" + Base64.getEncoder().encodeToString("0123456789abcdef".repeat(2).getBytes(StandardCharsets.UTF_8));
+        try (Site site = new Site(data, "flare.encryption { automatic = true, static-key = \"" + key + "\" }")) {
+            String point = Json.mapper()
+                    .readTree(site.run(0, "history list plain --group none --json"))
+                    .at("/changes/0/pointBefore")
+                    .asText();
+
+            assertThat(site.run(1, "history restore plain --point " + point)).contains("deleted: The object is not encrypted");
+            assertThatThrownBy(() -> site.send("PUT", "/plain/moved?renameObject", "", "x-amz-rename-source", "kept"))
+                    .hasMessageContaining("not encrypted");
+        }
     }
 
     /** Returns the point before one of the changes at west, of which the newest has the index 0. */
