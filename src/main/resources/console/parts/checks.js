@@ -56,7 +56,10 @@ class Checks extends Part {
       description:
         found.problems === 0
           ? note(`${count(found.rows, 'row')} checked. No problems found.`, 'good')
-          : note(`${count(found.problems, 'problem')} found.${found.problems > found.first.length ? ` The first ${number(found.first.length)} are shown.` : ''}`, 'bad'),
+          : note(
+              `${count(found.problems, 'problem')} found.${found.problems > found.first.length ? ` The first ${number(found.first.length)} are shown.` : ''}`,
+              'bad',
+            ),
       more: found.first.map((/** @type {string} */ description) => html`<li>${sentence(description)}</li>`),
     };
   }
