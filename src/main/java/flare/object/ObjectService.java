@@ -34,6 +34,9 @@ public interface ObjectService {
 
     EncryptionDefaults encryptionDefaults();
 
+    /** Returns how often the metadata was restored from a backup. Each restore can lose objects. */
+    CompletionStage<Integer> epoch();
+
     /** Stores an object and completes once it is durable and committed. The body is always consumed or canceled. */
     CompletionStage<ObjectInfo> put(PutRequest request, Source<ByteString, ?> body);
 

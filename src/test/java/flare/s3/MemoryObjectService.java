@@ -342,6 +342,11 @@ public final class MemoryObjectService implements ObjectService {
     }
 
     @Override
+    public CompletionStage<Integer> epoch() {
+        return CompletableFuture.completedFuture(0);
+    }
+
+    @Override
     public EncryptionDefaults encryptionDefaults() {
         return EncryptionDefaults.STANDARD;
     }

@@ -32,7 +32,10 @@ public record ReplicaHeader(Replica replica, Map<String, String> headers) {
     /** The prefix {@code x-amz-} ensures that the header is signed, and that older versions of Flare reject it. */
     public static final String NAME = "x-amz-flare-replica";
 
-    /** The header with the bucket's identity in a detailed version listing. It changes if the bucket is recreated. */
+    /**
+     * The header with the bucket's identity in a detailed version listing. It changes if the bucket is recreated, or
+     * the metadata is restored.
+     */
     public static final String BUCKET_ID = "x-flare-bucket-id";
 
     private static final String HEADER_PREFIX = "h.";

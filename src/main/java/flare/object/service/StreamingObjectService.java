@@ -220,6 +220,12 @@ public final class StreamingObjectService implements ObjectService {
         return keys.defaults();
     }
 
+    @Override
+    public CompletionStage<Integer> epoch() {
+        return Failures.converting(environment.metadata().read(new Query.GetCluster()))
+                .thenApply(cluster -> cluster.orElseThrow().epoch());
+    }
+
     public EncryptionKeys keys() {
         return keys;
     }

@@ -67,16 +67,19 @@ public final class ListHandlers {
                 .thenCompose(listing -> owners.resolve(owners(listing.versions()))
                         .thenApply(named -> Responses.xml(200, ListXml.versions(query, listing, named, detailed))))
                 .thenCompose(response -> detailed
-                        ? buckets.respond(
-                                bucket, info -> response.addHeader(DETAILED).addHeader(identify(info)))
+                        ? objects.epoch().thenCompose(epoch -> buckets.respond(
+                                bucket, info -> response.addHeader(DETAILED).addHeader(identify(info, epoch))))
                         : CompletableFuture.completedFuture(response));
     }
 
-    /** Returns the bucket's identity. It includes the creation time, because a rebuilt cluster assigns the same ids again. */
-    private static RawHeader identify(BucketInfo bucket) {
+    /**
+     * Returns the bucket's identity. It includes the creation time, because a rebuilt cluster assigns the same ids again. It
+     * includes the epoch, because a restore of the metadata can lose replicas.
+     */
+    private static RawHeader identify(BucketInfo bucket, int epoch) {
         return RawHeader.create(
                 ReplicaHeader.BUCKET_ID,
-                bucket.id().value() + "-" + bucket.created().toEpochMilli());
+                bucket.id().value() + "-" + bucket.created().toEpochMilli() + (epoch == 0 ? "" : "-" + epoch));
     }
 
     private static Stream<Optional<String>> owners(List<ObjectInfo> versions) {

@@ -1,5 +1,7 @@
 package flare.sync.replication;
 
+import java.nio.file.Path;
+import java.io.IOException;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -31,6 +33,22 @@ class RecreatedDestinationTest extends TwoSitesFixture {
         assertThat(report()).doesNotContain("synced");
         gateway.repair();
         requireSameVersions();
+    }
+
+    @Test
+    void refillsADestinationWhoseMetadataWasRestored() throws IOException {
+        replicate("--flare " + west.url, "");
+        east.put(path("older"), "text");
+        awaitReplication();
+        Path backup = directory.resolve("backup.tar");
+        west.run(0, "metadata export " + backup);
+        east.put(path("newer"), "text");
+        awaitReplication();
+
+        west.restore(backup, directory.resolve("west"));
+
+        awaitReplication();
+        assertThat(west.get(path("newer")).text()).isEqualTo("text");
     }
 
     @Test
