@@ -40,7 +40,7 @@ final class ImportRisks {
                         + Plurals.count(due.versions(), "version") + " with " + new ByteSize(due.bytes()).format()));
     }
 
-    /** A failed search for hidden keys blocks the import only if the bucket is known to have such keys. */
+    /** A failed search for hidden keys blocks the import. A skipped one does so only if the bucket is known to have such keys. */
     void addFailedSearch(String reason, Optional<Instant> scanTime, boolean hasFoundKeys) {
         String message = "Cannot search for hidden keys: " + reason
                 + ". MinIO does not list a key such as a/b if an object a exists."
@@ -50,6 +50,8 @@ final class ImportRisks {
                 + " Search MinIO's drives before the final run, as docs/from-minio.md describes";
         if (hasFoundKeys) {
             addUnchecked(message);
+        } else if (!isFinished && !options.has(Flag.SKIP_KEY_SEARCH)) {
+            addUnchecked(message + ". Then add --skip-key-search");
         } else {
             notes.unchecked(message);
         }

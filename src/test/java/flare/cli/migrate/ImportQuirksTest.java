@@ -82,7 +82,7 @@ class ImportQuirksTest {
     @Test
     void statesTheAgeOfMiniosCountAndChecksItAgainAfterFinishing() {
         setMinioCount(1);
-        assertThat(run(0, "--final", "--skip-users")).contains("hidden keys", "2019-05-06T07:08:09Z");
+        assertThat(run(0, "--final", "--skip-users", "--skip-key-search")).contains("hidden keys", "2019-05-06T07:08:09Z");
         setMinioCount(2);
         assertThat(run(1, "--final", "--skip-users")).contains("counted 2 objects");
     }
@@ -135,6 +135,14 @@ class ImportQuirksTest {
                 .doesNotContain("Nothing is missing");
         assertThat(run(1, "--skip-users")).contains("hidden keys", "finished earlier");
         assertThat(get("/key/b")).isEqualTo("v000000000002");
+    }
+
+    @Test
+    void staysOpenIfTheSearchIsImpossibleAndWasNotSkipped() {
+        hideInMinio("key/b");
+        addFilter((request, response) ->
+                request.uri().getPath().endsWith("/inspect-data") ? Response.error(403, "AccessDenied") : response);
+        assertThat(run(1, "--final", "--skip-users")).contains("not finished", "--skip-key-search");
     }
 
     @Test
