@@ -1,8 +1,8 @@
 package flare.admin;
 
-import flare.admin.history.RestoreAdministration;
 import flare.admin.identity.IdentityAdministration;
 import flare.admin.replication.ReplicationAdministration;
+import flare.background.repair.ReadabilityCheck;
 import flare.model.FlareException;
 import java.time.Clock;
 import java.util.function.Supplier;
@@ -21,7 +21,8 @@ public record ApiProcess(
         UserImports userImports,
         KeyAdministration keys,
         Supplier<ReplicationAdministration> replication,
-        RestoreAdministration restores) {
+        ReadabilityCheck readability,
+        boolean encryptsAll) {
 
     public RaftAdministration raft() {
         return new RaftAdministration(reader.metadata());

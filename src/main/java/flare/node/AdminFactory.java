@@ -10,7 +10,6 @@ import flare.admin.Locations;
 import flare.admin.MetadataReader;
 import flare.admin.ServingCheck;
 import flare.admin.SettingsAdministration;
-import flare.admin.history.RestoreAdministration;
 import flare.admin.identity.IdentityAdministration;
 import flare.admin.json.NodeHealth;
 import flare.admin.replication.ReplicationAdministration;
@@ -105,11 +104,8 @@ final class AdminFactory {
                         system.dispatchers().lookup(DispatcherSelector.blocking())),
                 parts.keys(),
                 parts.replication(),
-                new RestoreAdministration(
-                        reader,
-                        InstantSource.system(),
-                        RepairFactory.readability(system, settings, opened, parts.nodes()),
-                        settings.encryption().automatic()));
+                RepairFactory.readability(system, settings, opened, parts.nodes()),
+                settings.encryption().automatic());
     }
 
     private ServingCheck servingCheck(Metadata metadata, Supplier<List<String>> localReasons, LocalDisks disks) {

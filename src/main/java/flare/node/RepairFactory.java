@@ -2,16 +2,14 @@ package flare.node;
 
 import flare.background.history.HistoryJobWorker;
 import flare.background.history.HistoryTrimWorker;
-import flare.background.history.ReadabilityCheck;
 import flare.background.housekeeping.ChangeLogMetrics;
 import flare.background.housekeeping.TrimWorker;
+import flare.background.repair.ReadabilityCheck;
 import flare.background.repair.Repair;
-import flare.background.repair.copies.CopyVerifier;
 import flare.background.worker.BlockingMetadata;
 import flare.background.worker.Worker;
 import flare.config.Settings;
 import flare.data.DataNode;
-import flare.data.health.NodeView;
 import flare.data.wire.DataNodeClients;
 import flare.node.process.Await;
 import flare.node.process.Hosts;
@@ -42,7 +40,6 @@ import org.apache.pekko.stream.Materializer;
 final class RepairFactory {
 
     private static final Duration STOP_LIMIT = Duration.ofSeconds(5);
-    private static final int PROBES_PER_NODE = 8;
 
     private final ActorSystem<?> system;
     private final Settings settings;
@@ -134,17 +131,11 @@ final class RepairFactory {
 
     static ReadabilityCheck readability(
             ActorSystem<?> system, Settings settings, OpenedMetadata opened, KnownNodes nodes) {
-        Duration timeout = settings.repair().callTimeout();
-        CopyVerifier verifier = new CopyVerifier(
+        return ReadabilityCheck.of(
+                opened.metadata(),
                 nodes.connected(),
-                node -> nodes.map()
-                        .find(node)
-                        .filter(view -> view.health() == NodeView.Health.UNHEALTHY)
-                        .isEmpty(),
-                PROBES_PER_NODE,
-                timeout);
-        return new ReadabilityCheck(
-                new BlockingMetadata(opened.metadata(), timeout),
-                chunks -> verifier.probe(chunks, Materializer.matFromSystem(system)));
+                nodes.map(),
+                settings.repair().callTimeout(),
+                Materializer.matFromSystem(system));
     }
 }

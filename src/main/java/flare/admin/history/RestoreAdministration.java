@@ -5,7 +5,7 @@ import flare.admin.json.history.JobList;
 import flare.admin.json.history.JobStatus;
 import flare.admin.json.history.Labels;
 import flare.admin.json.history.RestorePreview;
-import flare.background.history.ReadabilityCheck;
+import flare.background.repair.ReadabilityCheck;
 import flare.metadata.FeatureLevel;
 import flare.metadata.HistoryCommand;
 import flare.metadata.HistoryQuery;

@@ -18,6 +18,7 @@ import flare.admin.doctor.Doctor;
 import flare.admin.events.EventAdministration;
 import flare.admin.events.TargetAdministration;
 import flare.admin.history.HistoryAdministration;
+import flare.admin.history.RestoreAdministration;
 import flare.admin.http.AdminAccess.Verdict;
 import flare.admin.json.S3Address;
 import flare.http.AuditAttribute;
@@ -140,7 +141,8 @@ public final class AdminPort {
                 new BucketRoutes(api.buckets(), api.space()),
                 new HistoryRoutes(
                         new HistoryAdministration(api.reader(), Clock.systemUTC(), access::isUsable),
-                        api.restores(),
+                        new RestoreAdministration(
+                                api.reader(), Clock.systemUTC(), api.readability(), api.encryptsAll()),
                         slow,
                         blocking(system)),
                 new ObjectRoutes(api.locations(), api.uploads()),

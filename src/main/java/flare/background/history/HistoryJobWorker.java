@@ -1,5 +1,6 @@
 package flare.background.history;
 
+import flare.background.repair.ReadabilityCheck;
 import flare.background.worker.BlockingMetadata;
 import flare.background.worker.Worker;
 import flare.background.worker.Worker.Stats;

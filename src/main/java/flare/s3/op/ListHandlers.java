@@ -67,8 +67,10 @@ public final class ListHandlers {
                 .thenCompose(listing -> owners.resolve(owners(listing.versions()))
                         .thenApply(named -> Responses.xml(200, ListXml.versions(query, listing, named, detailed))))
                 .thenCompose(response -> detailed
-                        ? objects.epoch().thenCompose(epoch -> buckets.respond(
-                                bucket, info -> response.addHeader(DETAILED).addHeader(identify(info, epoch))))
+                        ? objects.epoch()
+                                .thenCompose(epoch -> buckets.respond(
+                                        bucket,
+                                        info -> response.addHeader(DETAILED).addHeader(identify(info, epoch))))
                         : CompletableFuture.completedFuture(response));
     }
 

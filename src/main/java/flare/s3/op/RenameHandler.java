@@ -68,7 +68,8 @@ public record RenameHandler(ObjectService objects) {
 
     /** The state machine checks the bucket's rules, but does not know this setting of the server. */
     private void requireEncryptedIfAutomatic(ObjectInfo source) {
-        if (objects.encryptionDefaults().automatic() && source.extras().encryption().isEmpty()) {
+        if (objects.encryptionDefaults().automatic()
+                && source.extras().encryption().isEmpty()) {
             throw new FlareException(
                     Fault.INVALID_REQUEST,
                     "The object is not encrypted, but the server now encrypts all new objects. A rename cannot change"

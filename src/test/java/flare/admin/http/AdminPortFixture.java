@@ -17,14 +17,13 @@ import flare.admin.ServingCheck;
 import flare.admin.SettingsAdministration;
 import flare.admin.doctor.Doctor;
 import flare.admin.doctor.ReadyCheck;
-import flare.admin.history.RestoreAdministration;
 import flare.admin.identity.IdentityAdministration;
 import flare.admin.json.ApplyResult;
 import flare.admin.json.DiskStatus;
 import flare.admin.json.NodeHealth;
 import flare.admin.json.S3Address;
 import flare.auth.iam.UserService;
-import flare.background.history.ReadabilityCheck;
+import flare.background.repair.ReadabilityCheck;
 import flare.background.worker.BlockingMetadata;
 import flare.config.Settings;
 import flare.http.token.ClusterSecret;
@@ -144,12 +143,8 @@ abstract class AdminPortFixture {
                 () -> {
                     throw new UnsupportedOperationException("no replication");
                 },
-                new RestoreAdministration(
-                        reader,
-                        InstantSource.system(),
-                        new ReadabilityCheck(
-                                new BlockingMetadata(reader.metadata(), reader.timeout()), chunks -> Map.of()),
-                        false));
+                new ReadabilityCheck(new BlockingMetadata(reader.metadata(), reader.timeout()), chunks -> Map.of()),
+                false);
     }
 
     /** Fails unless a test overrides it. */

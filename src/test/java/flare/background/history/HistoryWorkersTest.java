@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import flare.admin.MetadataReader;
 import flare.admin.history.HistoryRequest;
 import flare.admin.history.RestoreAdministration;
+import flare.background.repair.ReadabilityCheck;
 import flare.background.repair.copies.CopyVerifier.Verdict;
 import flare.background.worker.BlockingMetadata;
 import flare.background.worker.Worker;

@@ -82,7 +82,8 @@ class ImportQuirksTest {
     @Test
     void statesTheAgeOfMiniosCountAndChecksItAgainAfterFinishing() {
         setMinioCount(1);
-        assertThat(run(0, "--final", "--skip-users", "--skip-key-search")).contains("hidden keys", "2019-05-06T07:08:09Z");
+        assertThat(run(0, "--final", "--skip-users", "--skip-key-search"))
+                .contains("hidden keys", "2019-05-06T07:08:09Z");
         setMinioCount(2);
         assertThat(run(1, "--final", "--skip-users")).contains("counted 2 objects");
     }

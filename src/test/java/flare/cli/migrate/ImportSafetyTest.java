@@ -96,7 +96,8 @@ class ImportSafetyTest extends MockSourceFixture {
         setScannedObjects(2);
         run(0, "--skip-users");
         source.objects.remove("gone");
-        assertThat(run(0, "--skip-users", "--skip-key-search", "--final", "--remove")).contains("The import is finished.");
+        assertThat(run(0, "--skip-users", "--skip-key-search", "--final", "--remove"))
+                .contains("The import is finished.");
     }
 
     @Test

@@ -1,8 +1,5 @@
 package flare.sync.replication;
 
-import java.nio.charset.StandardCharsets;
-import java.util.Base64;
-import java.nio.file.Path;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -12,6 +9,9 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.Base64;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -110,14 +110,17 @@ class DestinationRulesTest extends TwoSitesFixture {
             site.put("/plain/deleted", "text");
             site.send("DELETE", "/plain/deleted", "");
         }
-        String key = "default:" + Base64.getEncoder().encodeToString("0123456789abcdef".repeat(2).getBytes(StandardCharsets.UTF_8));
+        String key = "default:"
+                + Base64.getEncoder()
+                        .encodeToString("0123456789abcdef".repeat(2).getBytes(StandardCharsets.UTF_8));
         try (Site site = new Site(data, "flare.encryption { automatic = true, static-key = \"" + key + "\" }")) {
             String point = Json.mapper()
                     .readTree(site.run(0, "history list plain --group none --json"))
                     .at("/changes/0/pointBefore")
                     .asText();
 
-            assertThat(site.run(1, "history restore plain --point " + point)).contains("deleted: The object is not encrypted");
+            assertThat(site.run(1, "history restore plain --point " + point))
+                    .contains("deleted: The object is not encrypted");
             assertThatThrownBy(() -> site.send("PUT", "/plain/moved?renameObject", "", "x-amz-rename-source", "kept"))
                     .hasMessageContaining("not encrypted");
         }

@@ -1,15 +1,21 @@
-package flare.background.history;
+package flare.background.repair;
 
+import flare.background.repair.copies.CopyVerifier;
 import flare.background.repair.copies.CopyVerifier.Verdict;
 import flare.background.worker.BlockingMetadata;
+import flare.data.DataNodes;
+import flare.data.health.NodeMap;
+import flare.data.health.NodeView;
 import flare.metadata.HistoryQuery.BlobRange;
 import flare.metadata.HistoryQuery.EarlierData;
+import flare.metadata.Metadata;
 import flare.metadata.Query;
 import flare.model.ChunkId;
 import flare.model.NodeId;
 import flare.model.NodeState;
 import flare.model.layout.ChunkRecord;
 import flare.model.layout.Stripe;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -17,6 +23,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import org.apache.pekko.stream.Materializer;
 
 /**
  * Finds the earlier objects whose data cannot be read, so that a restore does not write them. It asks the data nodes, because
@@ -24,6 +31,7 @@ import java.util.stream.Collectors;
  */
 public final class ReadabilityCheck {
     private static final int PAGE_SIZE = 1000;
+    private static final int PROBES_PER_NODE = 8;
 
     /** Asks the nodes of the chunks for their copies. */
     public interface Probe {
@@ -47,6 +55,20 @@ public final class ReadabilityCheck {
     public ReadabilityCheck(BlockingMetadata metadata, Probe probe) {
         this.metadata = metadata;
         this.probe = probe;
+    }
+
+    /** Returns a check that does not wait for the nodes that are known to be down. */
+    public static ReadabilityCheck of(
+            Metadata metadata, DataNodes dataNodes, NodeMap nodes, Duration timeout, Materializer materializer) {
+        CopyVerifier verifier = new CopyVerifier(
+                dataNodes,
+                node -> nodes.find(node)
+                        .filter(view -> view.health() == NodeView.Health.UNHEALTHY)
+                        .isEmpty(),
+                PROBES_PER_NODE,
+                timeout);
+        return new ReadabilityCheck(
+                new BlockingMetadata(metadata, timeout), chunks -> verifier.probe(chunks, materializer));
     }
 
     public Result check(List<EarlierData> objects) {

@@ -1,9 +1,7 @@
-package flare.background.history;
+package flare.background.repair;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import flare.background.repair.MemoryStripes;
-import flare.background.repair.World;
 import flare.background.repair.copies.CopyVerifier;
 import flare.background.repair.copies.CopyVerifier.Verdict;
 import flare.background.worker.BlockingMetadata;
