@@ -26,7 +26,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Injects temporary faults into any number of disks at once while clients write and read. After each round of faults,
- * every acknowledged object must be readable and writes must resume, after at most one restart.
+ * every acknowledged object must be readable and writes must resume, after at most one restart. In every other round,
+ * all disks are also nearly full.
  */
 @Tag("long")
 class DiskFaultStormTest {
@@ -35,6 +36,8 @@ class DiskFaultStormTest {
     private static final int WRITERS = 4;
     private static final int[] SIZES = Writers.sizesAround(256 * 1024);
     private static final int WRITES_PER_ROUND = 50;
+    private static final int LARGE_BYTES = 16 << 20;
+    private static final int LARGE_WRITES = 14;
     private static final int LONGEST_FAULT_MILLIS = 6_000;
     private static final int JITTER_MILLIS = 200;
     private static final Duration WITHOUT_RESTART = Duration.ofSeconds(10);
@@ -69,8 +72,13 @@ class DiskFaultStormTest {
                 Map<Integer, Fault> faults = chooseFaults(disks.count());
                 injected += faults.size();
                 rounds++;
-                String round = "seed %d, round %d, faults by disk %s".formatted(Seed.VALUE, rounds, faults);
+                boolean nearlyFull = rounds % 2 == 1;
+                String round = "seed %d, round %d%s, faults by disk %s"
+                        .formatted(Seed.VALUE, rounds, nearlyFull ? " on nearly full disks" : "", faults);
                 System.out.println(Instant.now() + " " + round);
+                if (nearlyFull) {
+                    disks.makeNearlyFull();
+                }
                 injectUnderLoad(faults, disks, client);
                 if (!recoversWithoutRestart(topology, client)) {
                     System.out.println(Instant.now() + " restarting");
@@ -83,6 +91,10 @@ class DiskFaultStormTest {
                         .ignoreExceptionsInstanceOf(IOException.class)
                         .until(() -> KillStormTest.verifyAll(ledger, client), Objects::nonNull);
                 assertThat(wrong).as(round).isEmpty();
+                if (nearlyFull) {
+                    overwriteMoreThanFits(client, round);
+                    disks.makeSpacious();
+                }
             }
             Results.of(name)
                     .with("seed", Seed.VALUE)
@@ -132,6 +144,19 @@ class DiskFaultStormTest {
                 disks.end(fault.getKey(), fault.getValue());
                 Sleep.millis(random.nextInt(JITTER_MILLIS));
             }
+        }
+    }
+
+    /** Each write must succeed in the end, which needs the space of the earlier ones. */
+    private static void overwriteMoreThanFits(ObjectClient client, String round) {
+        byte[] large = new byte[LARGE_BYTES];
+        for (int i = 0; i < LARGE_WRITES; i++) {
+            await(round)
+                    .atMost(AFTER_RESTART)
+                    .pollDelay(Duration.ZERO)
+                    .pollInterval(Duration.ofMillis(500))
+                    .ignoreExceptionsInstanceOf(IOException.class)
+                    .until(() -> client.put("large", large) == 200);
         }
     }
 

@@ -102,6 +102,13 @@ public final class LoopImage implements AutoCloseable {
         }
     }
 
+    /** Allocates all but a fraction of the disk and some more bytes to a file. */
+    void allocateAllBut(double fraction, long bytes, Path file) throws IOException {
+        FileStore store = Files.getFileStore(mountPoint);
+        long length = store.getUsableSpace() - (long) (store.getTotalSpace() * fraction) - bytes;
+        run("fallocate", "--length", "" + length, file.toString());
+    }
+
     /** Detaches the file system from its mount point. Open files stay open. */
     void unmount() throws IOException {
         run("umount", "-l", mountPoint.toString());
