@@ -1,5 +1,6 @@
 package flare.data.store;
 
+import flare.http.token.SteadyClock;
 import flare.config.DataSettings;
 import flare.data.DataNode.CopyContent;
 import flare.data.DataNode.CopyReceipt;
@@ -132,7 +133,7 @@ public final class FileChunkStore implements ChunkStore {
             DataSettings settings,
             Clock clock) {
         return open(
-                new Platform(new LocalDisk(), clock, Packing.ON_DISK),
+                new Platform(new LocalDisk(), new SteadyClock(clock, System::nanoTime), Packing.ON_DISK),
                 directory,
                 new Expected(expectedNode, expectedCluster),
                 settings);
@@ -150,7 +151,7 @@ public final class FileChunkStore implements ChunkStore {
                 platform, directory, new Expected(Optional.empty(), expectedCluster), settings, Optional.of(reason));
     }
 
-    /** The dependencies that tests replace. */
+    /** The dependencies that tests replace. The clock is monotonic, so that a jump cannot empty the trash. */
     record Platform(Disk disk, Clock clock, Packing packing) {}
 
     /**
@@ -306,7 +307,7 @@ public final class FileChunkStore implements ChunkStore {
                     capacity.total(),
                     capacity.usable(),
                     state,
-                    clock.millis(),
+                    System.currentTimeMillis(),
                     files.quarantinedCount(),
                     space.reserveBytes(),
                     trash.usage().bytes() + copies.packs().map(Packs::deadBytes).orElse(0L),

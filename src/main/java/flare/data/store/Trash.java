@@ -139,13 +139,14 @@ final class Trash {
             return;
         }
         long limit = clock.millis() - ttl.toMillis();
-        removeUnlessBusy(since -> since <= limit, () -> {});
+        // A future date comes from an earlier start, and the file has been held for the time to live since this one.
+        removeUnlessBusy(since -> since <= limit || since > clock.millis(), () -> {});
     }
 
     /** Removes the files that are not held, and runs {@code afterEach} after each. Does nothing during another removal. */
     void empty(Runnable afterEach) {
         if (!isFullyHeld()) {
-            removeUnlessBusy(since -> !isHeld() || since >= firstDeleteMillis.get(), afterEach);
+            removeUnlessBusy(since -> !isHeld() || (since >= firstDeleteMillis.get() && since <= clock.millis()), afterEach);
         }
     }
 

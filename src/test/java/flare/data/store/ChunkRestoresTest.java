@@ -1,5 +1,6 @@
 package flare.data.store;
 
+import org.junit.jupiter.api.io.TempDir;
 import static flare.data.store.StoreFixture.await;
 import static flare.data.store.StoreFixture.chunk;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -110,6 +111,23 @@ class ChunkRestoresTest {
         now.updateAndGet(start -> start.plusSeconds(601));
         store.expireTrash();
         assertThat(store.trash().files()).isZero();
+    }
+
+    @Test
+    void aClockJumpDoesNotEmptyTheTrash(@TempDir Path directory) {
+        AtomicReference<Instant> now = new AtomicReference<>(Instant.now());
+        InstantSource time = now::get;
+        try (FileChunkStore real = FileChunkStore.open(
+                directory, Optional.empty(), StoreFixture.settings(""), time.withZone(ZoneOffset.UTC))) {
+            real.adoptCluster(StoreFixture.CLUSTER);
+            fixture.put(real, CHUNK, new byte[300_000]);
+            await(real.delete(CHUNK, 1));
+
+            now.updateAndGet(start -> start.plus(Duration.ofDays(1)));
+            real.expireTrash();
+
+            assertThat(real.trash().files()).isOne();
+        }
     }
 
     @ParameterizedTest
