@@ -1,6 +1,7 @@
 package flare.admin;
 
 import flare.admin.json.FsckResult;
+import flare.admin.json.TimeConfirmation;
 import flare.admin.json.TimeReset;
 import flare.metadata.Command;
 import flare.metadata.CommitLimit;
@@ -10,7 +11,10 @@ import flare.metadata.backup.BackupSource;
 import flare.model.Fault;
 import flare.model.FlareException;
 import java.time.Clock;
+import java.time.Duration;
 import java.time.Instant;
+import java.time.LocalDate;
+import java.time.ZoneOffset;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.slf4j.Logger;
@@ -54,6 +58,32 @@ public final class MetadataAdministration {
             return CommitLimit.submitAdmin(metadata, new Command.ResetTime(clock.instant()))
                     .thenCompose(done -> reader.read(new Query.GetTime()))
                     .thenApply(after -> report(before, after));
+        });
+    }
+
+    /**
+     * Counts all past downtime toward expiry. Fails with CONFLICT unless the log time falls on the given date in some time
+     * zone, so that a wrong clock cannot confirm itself.
+     */
+    public CompletionStage<TimeConfirmation> confirmTime(LocalDate today) {
+        return reader.read(new Query.GetTime()).thenCompose(now -> {
+            if (today.isBefore(LocalDate.ofInstant(now, ZoneOffset.MIN))
+                    || today.isAfter(LocalDate.ofInstant(now, ZoneOffset.MAX))) {
+                throw new FlareException(
+                        Fault.CONFLICT,
+                        "The metadata time is " + now + ", which is not on " + today
+                                + ". Correct the servers' clocks first");
+            }
+            return reader.read(new Query.GetTimeGaps()).thenCompose(gaps -> {
+                Duration downtime = Duration.between(gaps.discount(Instant.EPOCH, now), now);
+                return CommitLimit.submitAdmin(metadata, new Command.ConfirmTime())
+                        .thenApply(done -> {
+                            LOG.info(
+                                    "An operator confirmed the date {}, so past downtime now counts toward expiry",
+                                    today);
+                            return new TimeConfirmation(downtime.toSeconds());
+                        });
+            });
         });
     }
 

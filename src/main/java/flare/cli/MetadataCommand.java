@@ -2,6 +2,7 @@ package flare.cli;
 
 import flare.admin.KeyAdministration;
 import flare.admin.json.EncryptionStatus;
+import flare.admin.json.TimeConfirmation;
 import flare.admin.json.TimeReset;
 import flare.cli.common.AdminConnection;
 import flare.cli.common.CommandFailedException;
@@ -17,6 +18,7 @@ import flare.metadata.backup.BackupReport;
 import flare.metadata.peer.MetadataImport;
 import flare.metadata.peer.OfflineExport;
 import flare.metadata.peer.StoppedDisks;
+import flare.model.text.Durations;
 import flare.model.text.Omissions;
 import flare.util.io.IoReason;
 import java.io.FileDescriptor;
@@ -27,6 +29,7 @@ import java.io.InputStream;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
@@ -142,8 +145,7 @@ final class MetadataCommand extends CommandGroup {
                 "Reset the metadata time, which is used to date new objects, if an incorrect server clock "
                         + "has moved it into the future.",
                 "First check that the servers' clocks are correct, because the metadata time is reset to "
-                        + "their current time. If they are behind, new objects get dates in the past and expire too "
-                        + "early."
+                        + "their current time."
             })
     void resetTime(@Mixin AdminConnection server) {
         server.post("/admin/metadata/reset-time", TimeReset.class, (reset, out) -> {
@@ -155,6 +157,26 @@ final class MetadataCommand extends CommandGroup {
                         + ", is not ahead of the server's clock. Nothing was changed.");
             }
         });
+    }
+
+    @Command(
+            name = "confirm-time",
+            mixinStandardHelpOptions = true,
+            description = {
+                "Count past downtime toward lifecycle rules, object locks and history.",
+                "Without this command, they count only the time in which the store was running."
+            })
+    void confirmTime(
+            @Mixin AdminConnection server,
+            @Parameters(
+                            paramLabel = "TODAY",
+                            description = "Today's date, such as 2027-01-31, to check the servers' clocks.")
+                    String today) {
+        server.post(
+                "/admin/metadata/confirm-time?today=" + Text.encoded(today),
+                TimeConfirmation.class,
+                (confirmed, out) -> out.println("Downtime that now counts toward expiry: "
+                        + Durations.format(Duration.ofSeconds(confirmed.downtimeSeconds())) + "."));
     }
 
     private static boolean hasEncrypted(AdminConnection server) {

@@ -123,6 +123,9 @@ public sealed interface Command<R> {
         public static final Duration TOLERANCE = Duration.ofMinutes(1);
     }
 
+    /** Forgets the gaps in the log time, so that past downtime counts toward expiry. */
+    record ConfirmTime() implements Command<Done> {}
+
     /**
      * Changes the given cluster settings. Workers then adjust the number and placement of existing copies. Fails with
      * CONFLICT if more copies are requested than there are ACTIVE nodes.

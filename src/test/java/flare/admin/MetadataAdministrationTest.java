@@ -2,6 +2,7 @@ package flare.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.within;
 
 import flare.admin.json.TimeReset;
 import flare.metadata.ClusterSettings;
@@ -16,6 +17,7 @@ import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.LocalDate;
 import java.time.ZoneOffset;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -49,6 +51,29 @@ class MetadataAdministrationTest {
     }
 
     @Test
+    void countsDowntimeOnlyIfTheOperatorNamesTheSameDate() throws Exception {
+        metadata.finishUpgrade();
+        reset(metadata, RIGHT);
+        metadata.jump(Duration.ofDays(3));
+        MetadataAdministration administration = administration(metadata, metadata.now);
+
+        assertThatThrownBy(() -> administration
+                        .confirmTime(LocalDate.parse("2026-12-26"))
+                        .toCompletableFuture()
+                        .join())
+                .hasMessageContaining("Correct the servers' clocks");
+        assertThat(metadata.state.query(new Query.GetTimeGaps()).gaps()).hasSize(1);
+
+        assertThat(administration
+                        .confirmTime(LocalDate.parse("2026-12-29"))
+                        .toCompletableFuture()
+                        .join()
+                        .downtimeSeconds())
+                .isCloseTo(Duration.ofDays(3).toSeconds(), within(1L));
+        assertThat(metadata.state.query(new Query.GetTimeGaps()).gaps()).isEmpty();
+    }
+
+    @Test
     void serverWithSlowClockCannotSetTimeBeforeOtherVoters() {
         assertThatThrownBy(() -> reset(metadata, RIGHT.minus(Duration.ofDays(1))))
                 .hasMessageContaining("The other voters' clocks are ahead, so the metadata time is still " + RIGHT);
@@ -70,10 +95,11 @@ class MetadataAdministrationTest {
     }
 
     private static TimeReset reset(Metadata metadata, Instant clock) {
+        return administration(metadata, clock).resetTime().toCompletableFuture().join();
+    }
+
+    private static MetadataAdministration administration(Metadata metadata, Instant clock) {
         return new MetadataAdministration(
-                        new MetadataReader(metadata, Duration.ofSeconds(5)), Clock.fixed(clock, ZoneOffset.UTC))
-                .resetTime()
-                .toCompletableFuture()
-                .join();
+                new MetadataReader(metadata, Duration.ofSeconds(5)), Clock.fixed(clock, ZoneOffset.UTC));
     }
 }

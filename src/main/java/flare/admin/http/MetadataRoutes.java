@@ -4,6 +4,7 @@ import flare.admin.BackgroundWork;
 import flare.admin.MetadataAdministration;
 import flare.admin.RecodeAdministration;
 import flare.metadata.backup.BackupSource;
+import java.time.LocalDate;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.apache.pekko.NotUsed;
@@ -34,9 +35,16 @@ final class MetadataRoutes extends AdminRoutes {
                 // HEAD is not allowed, because it would start an export that is never read.
                 at("/admin/metadata/export", () -> get(this::export)),
                 postJson("/admin/metadata/reset-time", metadata::resetTime),
+                postJson("/admin/metadata/confirm-time", query -> metadata.confirmTime(today(query))),
                 at("/admin/fsck", () -> post(() -> slow.complete(metadata.fsck()))),
                 at("/admin/fsck/disks", () -> post(() -> compareDisks(false))),
                 at("/admin/fsck/disks/repair", () -> post(() -> compareDisks(true))));
+    }
+
+    private static LocalDate today(QueryParameters query) {
+        query.allowOnly("today").require("today");
+        return query.parse("today", LocalDate::parse, "a date such as 2027-01-31")
+                .orElseThrow();
     }
 
     /** Streams a backup to the client. A failure aborts the response, so a partial backup never looks complete. */

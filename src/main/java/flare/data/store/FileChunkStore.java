@@ -1,6 +1,5 @@
 package flare.data.store;
 
-import flare.http.token.SteadyClock;
 import flare.config.DataSettings;
 import flare.data.DataNode.CopyContent;
 import flare.data.DataNode.CopyReceipt;
@@ -19,6 +18,7 @@ import flare.data.pack.PackLimits;
 import flare.data.pack.Packs;
 import flare.data.pack.RocksRows;
 import flare.data.store.StoreIdentity.Expected;
+import flare.http.token.SteadyClock;
 import flare.model.ChunkId;
 import flare.telemetry.SyncTimes;
 import flare.util.io.IoReason;

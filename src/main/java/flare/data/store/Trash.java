@@ -146,7 +146,8 @@ final class Trash {
     /** Removes the files that are not held, and runs {@code afterEach} after each. Does nothing during another removal. */
     void empty(Runnable afterEach) {
         if (!isFullyHeld()) {
-            removeUnlessBusy(since -> !isHeld() || (since >= firstDeleteMillis.get() && since <= clock.millis()), afterEach);
+            removeUnlessBusy(
+                    since -> !isHeld() || (since >= firstDeleteMillis.get() && since <= clock.millis()), afterEach);
         }
     }
 

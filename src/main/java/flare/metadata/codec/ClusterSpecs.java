@@ -11,6 +11,7 @@ import flare.metadata.wire.Operation;
 import flare.metadata.wire.Operation.CommandCase;
 import flare.metadata.wire.SetClusterSettingsOrder;
 import flare.metadata.wire.SetCodingOrder;
+import flare.model.TimeGaps;
 import flare.model.layout.CodingPolicy;
 import java.time.Instant;
 import java.util.List;
@@ -46,6 +47,12 @@ final class ClusterSpecs {
                             from -> new Command.ResetTime(
                                     Instant.ofEpochMilli(from.getResetTime().getClockMillis())))
                     .since(5),
+            CommandSpec.of(
+                            Command.ConfirmTime.class,
+                            CommandCase.CONFIRM_TIME,
+                            (confirm, to) -> to.getConfirmTimeBuilder(),
+                            from -> new Command.ConfirmTime())
+                    .since(TimeGaps.FEATURE_LEVEL),
             CommandSpec.of(
                             Command.SetClusterSettings.class,
                             CommandCase.SET_CLUSTER_SETTINGS,

@@ -16,8 +16,9 @@ import org.slf4j.event.Level;
  */
 final class TimeCommands {
 
-    static final HandlerTable<TimeCommands> HANDLERS =
-            new HandlerTable<TimeCommands>().on(Command.ResetTime.class, TimeCommands::reset);
+    static final HandlerTable<TimeCommands> HANDLERS = new HandlerTable<TimeCommands>()
+            .on(Command.ResetTime.class, TimeCommands::reset)
+            .on(Command.ConfirmTime.class, TimeCommands::confirm);
 
     private static final Logger LOG = LoggerFactory.getLogger(TimeCommands.class);
 
@@ -62,6 +63,15 @@ final class TimeCommands {
         long millis = Math.max(reset.clock().toEpochMilli(), entry.earliestNow().toEpochMilli());
         if (millis < entry.nowMillis()) {
             setBack(millis);
+        }
+        return new Command.Done();
+    }
+
+    private Command.Done confirm(Command.ConfirmTime confirm) {
+        if (!entry.timeGaps().gaps().isEmpty()) {
+            entry.setTimeGaps(TimeGaps.NONE);
+            // A daily pass reads only the versions that became due since the last one.
+            lifecycles.restartAll();
         }
         return new Command.Done();
     }

@@ -525,6 +525,21 @@ class LifecycleWorkerTest {
     }
 
     @Test
+    void confirmedDowntimeCounts() throws Exception {
+        metadata.finishUpgrade();
+        rules(expire(Filter.prefix(""), 10));
+        put(KEY);
+        metadata.jump(Duration.ofDays(30));
+        pass(1);
+        assertThat(versions()).hasSize(1);
+
+        metadata.execute(new Command.ConfirmTime());
+
+        pass(0);
+        assertThat(versions()).isEmpty();
+    }
+
+    @Test
     void anObjectThatASlowClockDatedTooEarlyGetsItsFullPeriod() throws Exception {
         metadata.finishUpgrade();
         rules(expire(Filter.prefix(""), 10));

@@ -1,6 +1,5 @@
 package flare.data.store;
 
-import org.junit.jupiter.api.io.TempDir;
 import static flare.data.store.StoreFixture.await;
 import static flare.data.store.StoreFixture.chunk;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -32,6 +31,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;

@@ -56,6 +56,7 @@ enum Golden {
     LEADING_SLASHES("level-12-leading-slashes", GoldenLeadingSlashes::entry),
     RENAME("level-12-rename", GoldenRename::entry),
     HISTORY("level-12-history", GoldenHistory::entry),
+    TIME_GAPS("level-13-time-gaps", GoldenResetTime::confirmation),
     RESTORE_RULES("level-13-restore-rules", GoldenHistory::withRules),
     NAMED_KEYS("level-12-named-keys", GoldenNamedKeys::entry),
     DECLARED_GRANTS("level-13-declared-grants", GoldenDeclaredGrants::entry);

@@ -16,6 +16,14 @@ final class GoldenResetTime {
 
     private GoldenResetTime() {}
 
+    /** Returns an entry with the leader's running time and its bound on the real time, which confirms the time. */
+    static EntryCodec.Entry confirmation() {
+        long millis = GoldenEntry.STAMP_MILLIS + Duration.ofDays(1).toMillis();
+        return new EntryCodec.Entry(
+                new LogTime(millis, Long.MAX_VALUE, false, 2_000, millis + 5_000),
+                List.of(new Envelope(1, 800, 800, new Command.ConfirmTime())));
+    }
+
     static EntryCodec.Entry entry() {
         long clockMillis = GoldenEntry.STAMP_MILLIS - Duration.ofDays(1).toMillis();
         LifecycleRule rule = new LifecycleRule(

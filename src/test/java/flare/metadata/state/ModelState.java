@@ -191,6 +191,9 @@ public final class ModelState implements ReplicatedState {
                 sessions.all.values().forEach(session -> session.renewed = entry.now());
             }
             return new Command.Done();
+        } else if (command instanceof Command.ConfirmTime) {
+            // The model's entries report no running time, so there are no gaps.
+            return new Command.Done();
         } else if (command instanceof Command.SetClusterSettings set) {
             return cluster.set(set, nodes);
         } else if (command instanceof Command.SetCoding set) {

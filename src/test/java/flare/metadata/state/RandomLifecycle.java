@@ -28,7 +28,8 @@ final class RandomLifecycle {
     }
 
     Command<?> command(long term) {
-        return switch (random.nextInt(9)) {
+        return switch (random.nextInt(10)) {
+            case 9 -> new Command.ConfirmTime();
             case 8 -> new Command.ResetTime(Instant.ofEpochMilli(model.entry.nowMillis() + 100 - random.nextInt(1000)));
             case 0, 1 ->
                 new Command.SetLifecycle(
