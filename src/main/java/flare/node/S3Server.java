@@ -12,6 +12,7 @@ import flare.config.MinioBehavior;
 import flare.config.Settings;
 import flare.http.server.AuditedHandler;
 import flare.http.server.HttpServer;
+import flare.metadata.StartupWrites;
 import flare.node.process.Await;
 import flare.node.process.ListenPort;
 import flare.node.process.ShutdownStack;
@@ -112,8 +113,16 @@ final class S3Server {
         }
     }
 
+    /** Runs in the background, because a store that cannot write must still start. */
+    private void bindRootKeys(RootAccount account, ShutdownStack shutdown) {
+        StartupWrites background = new StartupWrites();
+        shutdown.add("root's service accounts", background::close);
+        background.submit("check root's service accounts", () -> users.rootKeys().bindTo(account.accessKey().text()));
+    }
+
     /** Starts accepting connections, and returns the number of the port. */
     int bind(ClusterStatus status, AdminServer adminPort, MemoryBudget heap, Https https, ShutdownStack shutdown) {
+        root.ifPresent(account -> bindRootKeys(account, shutdown));
         HttpServer server = ListenPort.OBJECTS.awaitBound(
                 settings.http().port(),
                 HttpServer.bind(

@@ -76,14 +76,15 @@ final class GroupImport {
         return target.isPresent() && store(subject, target.get(), grants) ? target : Optional.empty();
     }
 
-    /** Disabling only the members would not last, because a setup script enables them again. */
+    /** Disabling only the members would not cover those who join later. */
     private boolean importStatus(String subject, GroupName name, boolean enabled) {
         GroupInfo stored = existing.get(name);
-        return enabled == (stored == null || stored.isEnabled())
-                || report.change(
-                        subject,
-                        enabled ? "enable the group" : "disable the group",
-                        () -> service.enableGroup(name, enabled));
+        if (enabled == (stored == null || stored.isEnabled())) {
+            return true;
+        }
+        return enabled
+                ? report.enable(subject, "enable the group", () -> service.enableGroup(name, true))
+                : report.disable(subject, "disable the group", () -> service.enableGroup(name, false));
     }
 
     private boolean store(String subject, GroupName name, Grants grants) {

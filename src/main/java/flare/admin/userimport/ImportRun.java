@@ -82,7 +82,7 @@ final class ImportRun {
                             + " server, give it another label with --source, or --user-source for 'flare import'."
                             + " Otherwise, disable those users first");
         }
-        removed.forEach((name, id) -> report.change(
+        removed.forEach((name, id) -> report.disable(
                 "user " + name,
                 "disable the user, because it is no longer in the export",
                 () -> users.enable(id, false)));
@@ -110,11 +110,11 @@ final class ImportRun {
         boolean wasEnabled = stored.map(UserInfo::enabled).orElse(true);
         boolean mayWork = user.enabled() && mayWork(name, grants);
         if (wasEnabled && !mayWork) {
-            report.change(subject, "disable the user", () -> users.enable(id, false));
+            report.disable(subject, "disable the user", () -> users.enable(id, false));
         }
         boolean hasPermissions = new PermissionImport(users, policies, groups, report).run(subject, id, stored, grants);
         if (wasEnabled && mayWork && !hasPermissions) {
-            report.change(subject, "disable the user", () -> users.enable(id, false));
+            report.disable(subject, "disable the user", () -> users.enable(id, false));
         }
 
         Map<String, ServiceAccount> keys = new TreeMap<>(accounts);
@@ -123,7 +123,7 @@ final class ImportRun {
                 new KeyImport.Owner(id, stored.map(UserInfo::keys).orElse(Map.of()), true);
         new KeyImport(users, rootAccessKey, report, owner).run(keys);
         if (!wasEnabled && mayWork && hasPermissions) {
-            report.change(subject, "enable the user", () -> users.enable(id, true));
+            report.enable(subject, "enable the user", () -> users.enable(id, true));
         }
     }
 

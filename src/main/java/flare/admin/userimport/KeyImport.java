@@ -65,7 +65,7 @@ final class KeyImport {
         });
         for (UserKey key : owner.keys().values()) {
             if (key.enabled() && Marks.isImported(key) && !imported.contains(key.accessKey())) {
-                report.change(
+                report.disable(
                         subject(key.accessKey()),
                         "disable the key, because it is no longer in the export or cannot be updated",
                         () -> users.enableKey(owner.id(), key.accessKey(), false));
@@ -135,7 +135,8 @@ final class KeyImport {
         if (wanted.enabled()) {
             return users.putKey(owner.id(), credentials, wanted.options(), KeyMode.ADD);
         }
-        return users.putKey(owner.id(), credentials, EXPIRED, KeyMode.ADD)
+        return users.setDisabledByImport(subject(credentials.accessKey()), true)
+                .thenCompose(done -> users.putKey(owner.id(), credentials, EXPIRED, KeyMode.ADD))
                 .thenCompose(done -> users.enableKey(owner.id(), credentials.accessKey(), false))
                 .thenCompose(done -> users.putKey(owner.id(), credentials, wanted.options(), KeyMode.REPLACE));
     }
@@ -144,7 +145,7 @@ final class KeyImport {
         UserKey key = holder.key();
         String subject = subject(key.accessKey());
         if (key.enabled() && !wanted.enabled()) {
-            report.change(subject, "disable the key", () -> users.enableKey(owner.id(), key.accessKey(), false));
+            report.disable(subject, "disable the key", () -> users.enableKey(owner.id(), key.accessKey(), false));
         }
         List<String> changes = describeChanges(holder, wanted);
         boolean updated = changes.isEmpty()
@@ -153,7 +154,7 @@ final class KeyImport {
                         "update " + String.join(", ", changes),
                         () -> users.putKey(owner.id(), wanted.credentials(), wanted.options(), KeyMode.REPLACE));
         if (updated && !key.enabled() && wanted.enabled()) {
-            report.change(subject, "enable the key", () -> users.enableKey(owner.id(), key.accessKey(), true));
+            report.enable(subject, "enable the key", () -> users.enableKey(owner.id(), key.accessKey(), true));
         }
         return updated;
     }

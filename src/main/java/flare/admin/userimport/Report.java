@@ -2,6 +2,7 @@ package flare.admin.userimport;
 
 import flare.admin.json.user.UserImportResult.Entry;
 import flare.admin.json.user.UserImportResult.Kind;
+import flare.auth.iam.UserService;
 import flare.auth.policy.minio.Translation;
 import flare.model.Fault;
 import flare.model.FlareException;
@@ -26,10 +27,30 @@ final class Report {
             Fault.LIMIT_EXCEEDED, Fault.INVALID_ARGUMENT, Fault.USER_ALREADY_EXISTS, Fault.ACCESS_KEY_ALREADY_EXISTS);
 
     private final boolean dryRun;
+    private final UserService users;
     private final Set<Entry> entries = new LinkedHashSet<>();
 
-    Report(boolean dryRun) {
+    Report(boolean dryRun, UserService users) {
         this.dryRun = dryRun;
+        this.users = users;
+    }
+
+    boolean isDryRun() {
+        return dryRun;
+    }
+
+    /** Works like {@link #change}, and records that an import has disabled the subject. */
+    boolean disable(String subject, String action, Supplier<CompletionStage<?>> write) {
+        return change(subject, action, () -> users.setDisabledByImport(subject, true).thenCompose(done -> write.get()));
+    }
+
+    /** Enables only what an import has disabled, so that repeating the import never undoes an operator's revocation. */
+    boolean enable(String subject, String action, Supplier<CompletionStage<?>> write) {
+        if (!await(users.isDisabledByImport(subject))) {
+            difference(subject, "stays disabled, because it was disabled in Flare. Enable it there if it should work");
+            return true;
+        }
+        return change(subject, action, () -> write.get().thenCompose(done -> users.setDisabledByImport(subject, false)));
     }
 
     /**

@@ -4,6 +4,7 @@ import static flare.admin.userimport.Report.await;
 
 import flare.admin.userimport.IamExport.ServiceAccount;
 import flare.admin.userimport.Names.State;
+import flare.auth.iam.RootKeys;
 import flare.auth.iam.UserService;
 import flare.auth.policy.BuiltinPolicy;
 import flare.model.user.Change;
@@ -23,7 +24,7 @@ import java.util.TreeMap;
  */
 final class RootAccounts {
 
-    private static final String USER_NAME = "root-keys";
+    private static final String USER_NAME = RootKeys.USER.value();
     private static final String SUBJECT = "root's service accounts";
 
     private final UserService users;
@@ -95,12 +96,15 @@ final class RootAccounts {
                 "belong to the user " + name.get() + ", which cannot administer the server unless you attach the"
                         + " policy admin");
         UserProfile profile = new UserProfile(
-                marks.rootKeysId(), name.get(), Optional.of("Service accounts of root"), Optional.empty());
+                marks.rootKeysId(), name.get(), Optional.of(RootKeys.DISPLAY_NAME), Optional.empty());
         String subject = "user " + name.get();
         if (stored.isEmpty()
                 && !report.change(
                         subject, "create the user", () -> users.createWithDefaults(profile, Optional.empty()))) {
             return false;
+        }
+        if (!report.isDryRun()) {
+            rootAccessKey.ifPresent(rootName -> await(users.rootKeys().bindTo(rootName)));
         }
         Change<PolicyName> readWrite = Change.adding(List.of(new PolicyName(BuiltinPolicy.READWRITE.label())));
         return stored.filter(user -> !user.keys().isEmpty() || user.hasPermissions())

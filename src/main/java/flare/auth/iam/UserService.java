@@ -5,6 +5,7 @@ import flare.metadata.IdentityCommand;
 import flare.metadata.Metadata;
 import flare.metadata.Query;
 import flare.metadata.StartupWrites;
+import flare.metadata.WorkerCursor;
 import flare.model.BucketInfo.Document;
 import flare.model.CanonicalId;
 import flare.model.Fault;
@@ -334,6 +335,19 @@ public final class UserService {
     /** Updates and returns the maximum lifetime seen among the subject's tokens that have no issue time. */
     public CompletionStage<Duration> raiseTokenLifetime(String provider, String subject, Duration observed) {
         return revocations.raiseTokenLifetime(provider, subject, observed);
+    }
+
+    /** @param subject names a user, key or group */
+    public CompletionStage<Void> setDisabledByImport(String subject, boolean isDisabled) {
+        return new CursorStore(store).save("import/" + subject, isDisabled ? new WorkerCursor("disabled", Map.of()) : WorkerCursor.NONE);
+    }
+
+    public CompletionStage<Boolean> isDisabledByImport(String subject) {
+        return new CursorStore(store).read("import/" + subject).thenApply(mark -> !mark.equals(WorkerCursor.NONE));
+    }
+
+    public RootKeys rootKeys() {
+        return new RootKeys(this, new CursorStore(store));
     }
 
     public PolicyService policies() {

@@ -230,6 +230,17 @@ class UserImporterTest {
     }
 
     @Test
+    void neverEnablesWhatWasDisabledInFlare() {
+        run();
+        await(users.enable(user("ben").id(), false));
+        await(users.enableKey(user("anna").id(), "anna-get", false));
+        List<String> before = permissions();
+
+        assertThat(subjects(run(), Kind.DIFFERENCE)).contains("user ben", "key anna-get");
+        assertThat(permissions()).isEqualTo(before);
+    }
+
+    @Test
     void disablesWhatWasRemovedAtTheSource() {
         run();
         await(users.addKey(user("anna").id(), new AccessCredentials("own", "made-in-flare")));
