@@ -128,7 +128,8 @@ DIFFERENCES = [
     *only_minio("admin config get root api", "admin policy create root writeonly photos.json"),
     # MinIO lets only a user with a policy change their own secret key.
     *ok("admin policy attach root diagnostics --user joe"),
-    *only_minio("admin user list ida", "admin user list root-app", "admin user add joe joe a-new-secret"),
+    *ok("admin user list ida"),
+    *only_minio("admin user list root-app", "admin user add joe joe a-new-secret"),
     *only_minio("admin user svcacct info root anna-app --policy"),
 ]
 

@@ -43,6 +43,7 @@ public record MinioBehavior(Set<Rule> rules) {
         IGNORED_PRIVATE_ACL(true),
         OBJECT_ACL_PERMISSIONS(true),
         CANNED_POLICIES(true),
+        FREE_KEY_NAMES(true),
         TARGET_CONFIGURATION(true);
 
         /** True if the rule changes what a caller may do or see, so that an upgrade must not turn it on. */

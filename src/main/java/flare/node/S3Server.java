@@ -116,8 +116,10 @@ final class S3Server {
     /** Runs in the background, because a store that cannot write must still start. */
     private void bindRootKeys(RootAccount account, ShutdownStack shutdown) {
         StartupWrites background = new StartupWrites();
-        shutdown.add("root's service accounts", background::close);
-        background.submit("check root's service accounts", () -> users.rootKeys().bindTo(account.accessKey().text()));
+        shutdown.add("root's service accounts", background);
+        background.submit(
+                "check root's service accounts",
+                () -> users.rootKeys().bindTo(account.accessKey().text()));
     }
 
     /** Starts accepting connections, and returns the number of the port. */

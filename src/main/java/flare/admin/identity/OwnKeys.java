@@ -62,6 +62,11 @@ public final class OwnKeys {
         return keys.put(user, request, KeyMode.ADD);
     }
 
+    /** Works like {@link #add}, but accepts every unused access key, as MinIO does. */
+    public CompletionStage<IssuedKey> addWithAnyName(Principal caller, Origin origin, NewKey request) {
+        return keys.put(authorize(caller, origin), request, KeyMode.ADD);
+    }
+
     /** Returns the remaining keys. */
     public CompletionStage<KeyList> remove(Principal caller, Origin origin, String accessKey) {
         return keys.remove(authorize(caller, origin), accessKey).thenApply(user -> new KeyList(user.keys()));

@@ -28,11 +28,13 @@ import flare.s3.wire.RequestContent;
 import flare.s3.wire.S3Request;
 import flare.util.memory.MemoryBudget;
 import java.time.Clock;
+import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Semaphore;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.stream.Materializer;
 import org.apache.pekko.util.ByteString;
@@ -81,7 +83,7 @@ public final class MinioAdminApi implements MinioAdminHandler {
                 new GroupCalls(users.policies(), directory),
                 new PolicyCalls(users.policies(), identity.policies(), canned),
                 new AttachmentCalls(users.policies(), canned, directory, clock),
-                new KeyCalls(new ServiceAccounts(users, identity, directory), clock),
+                new KeyCalls(new ServiceAccounts(users, identity, directory, minio), clock),
                 new KmsCalls(backend.keys()),
                 new ServerCalls(backend.space(), backend.targets(), settings.region(), clock),
                 new ConfigCalls(backend, minio),
@@ -113,13 +115,16 @@ public final class MinioAdminApi implements MinioAdminHandler {
 
     private CompletionStage<HttpResponse> serve(AdminCall call, S3Request head, Sender sender) {
         Principal caller = sender.principal();
-        boolean administrator = policies.allows(caller, PolicyEvaluator.ADMINISTER, head.origin(), head.arrived());
+        boolean administrator = mayAdminister(call, caller, head, head.arrived());
         if (!call.isReadOnly() && !caller.mayManageKeys()) {
             // Invariant A3: such a credential could otherwise create one without its restrictions.
             throw denied("temporary credentials and keys with a limit or an expiry cannot make changes with this API");
         }
         if (!administrator && !call.forOwnKeys()) {
-            throw denied("this requires the flare:Administer permission, which the policy consoleAdmin grants");
+            throw denied("this requires the flare:Administer permission, which the policy consoleAdmin grants"
+                    + Delegation.actionsOf(call).stream()
+                            .map(action -> ", or " + action.inMinio())
+                            .collect(Collectors.joining()));
         }
         if (!administrator && !ownKeys.isAllowed(caller, head.origin())) {
             throw denied("managing your own access keys requires the flare:ManageOwnKeys permission, and a key without"
@@ -134,12 +139,18 @@ public final class MinioAdminApi implements MinioAdminHandler {
                                 administrator,
                                 bytes,
                                 cipher.forCall(sender.secret(), AdminPaths.isGoClient(head.headers())),
-                                () -> requireAdministrator(sender, head))));
+                                () -> requireAdministrator(call, sender, head))));
     }
 
-    private CompletionStage<?> requireAdministrator(Sender sender, S3Request head) {
+    private boolean mayAdminister(AdminCall call, Principal caller, S3Request head, Instant now) {
+        return policies.allows(caller, PolicyEvaluator.ADMINISTER, head.origin(), now)
+                || Delegation.actionsOf(call).stream()
+                        .anyMatch(action -> policies.allowsDelegated(caller, action, head.origin(), now));
+    }
+
+    private CompletionStage<?> requireAdministrator(AdminCall call, Sender sender, S3Request head) {
         return sender.current().get().thenAccept(caller -> {
-            if (!policies.allows(caller, PolicyEvaluator.ADMINISTER, head.origin(), clock.instant())) {
+            if (!mayAdminister(call, caller, head, clock.instant())) {
                 throw denied("the flare:Administer permission was revoked");
             }
         });

@@ -4,11 +4,14 @@ import flare.admin.identity.IdentityAdministration;
 import flare.admin.json.user.IssuedKey;
 import flare.admin.json.user.NewKey;
 import flare.admin.json.user.NewUser;
+import flare.auth.iam.RootKeys;
 import flare.auth.iam.UserService;
 import flare.auth.iam.UserService.KeyHolder;
 import flare.auth.policy.BuiltinPolicy;
+import flare.config.MinioBehavior;
 import flare.model.Fault;
 import flare.model.FlareException;
+import flare.model.Origin;
 import flare.model.user.AccessKeyText;
 import flare.model.user.PolicyName;
 import flare.model.user.UserInfo;
@@ -26,7 +29,7 @@ import java.util.concurrent.CompletionStage;
  */
 final class ServiceAccounts {
 
-    static final UserName ROOT_KEYS = new UserName("root-keys");
+    static final UserName ROOT_KEYS = RootKeys.USER;
 
     /** The service accounts of one user. {@code parent} is the user's name in this API. */
     record OfUser(String parent, List<UserKey> keys) {}
@@ -34,8 +37,10 @@ final class ServiceAccounts {
     private final UserService users;
     private final IdentityAdministration identity;
     private final Directory directory;
+    private final MinioBehavior minio;
 
-    ServiceAccounts(UserService users, IdentityAdministration identity, Directory directory) {
+    ServiceAccounts(UserService users, IdentityAdministration identity, Directory directory, MinioBehavior minio) {
+        this.minio = minio;
         this.users = users;
         this.identity = identity;
         this.directory = directory;
@@ -49,16 +54,21 @@ final class ServiceAccounts {
                     Fault.INVALID_ARGUMENT, "The access key of a service account must differ from its user's name");
         }
         if (!request.administrator()) {
-            return identity.ownKeys().add(request.caller(), request.head().origin(), key);
+            Origin origin = request.head().origin();
+            return minio.has(MinioBehavior.Rule.FREE_KEY_NAMES)
+                    ? identity.ownKeys().addWithAnyName(request.caller(), origin, key)
+                    : identity.ownKeys().add(request.caller(), origin, key);
         }
-        CompletionStage<?> ready = owner.equals(ROOT_KEYS) ? createRootKeys() : CompletableFuture.completedFuture(null);
+        CompletionStage<?> ready = owner.equals(ROOT_KEYS)
+                ? createRootKeys().thenCompose(created -> users.rootKeys().bindTo(directory.rootName()))
+                : CompletableFuture.completedFuture(null);
         return ready.thenCompose(done -> identity.keys().add(owner, key));
     }
 
     /** Leaves the user unchanged once it has keys or policies, because an operator may have restricted it. */
     private CompletionStage<?> createRootKeys() {
         return identity.users()
-                .add(ROOT_KEYS, new NewUser(null, "Service accounts of root", null, null, null, true))
+                .add(ROOT_KEYS, new NewUser(null, RootKeys.DISPLAY_NAME, null, null, null, true))
                 .handle((created, failure) -> failure)
                 .thenCompose(failure -> failure == null || isAlreadyCreated(failure)
                         ? directory.user(ROOT_KEYS.value())

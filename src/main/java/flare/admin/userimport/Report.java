@@ -41,7 +41,8 @@ final class Report {
 
     /** Works like {@link #change}, and records that an import has disabled the subject. */
     boolean disable(String subject, String action, Supplier<CompletionStage<?>> write) {
-        return change(subject, action, () -> users.setDisabledByImport(subject, true).thenCompose(done -> write.get()));
+        return change(
+                subject, action, () -> users.setDisabledByImport(subject, true).thenCompose(done -> write.get()));
     }
 
     /** Enables only what an import has disabled, so that repeating the import never undoes an operator's revocation. */
@@ -50,7 +51,8 @@ final class Report {
             difference(subject, "stays disabled, because it was disabled in Flare. Enable it there if it should work");
             return true;
         }
-        return change(subject, action, () -> write.get().thenCompose(done -> users.setDisabledByImport(subject, false)));
+        return change(
+                subject, action, () -> write.get().thenCompose(done -> users.setDisabledByImport(subject, false)));
     }
 
     /**

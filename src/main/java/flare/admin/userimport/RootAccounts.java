@@ -95,8 +95,8 @@ final class RootAccounts {
                 SUBJECT,
                 "belong to the user " + name.get() + ", which cannot administer the server unless you attach the"
                         + " policy admin");
-        UserProfile profile = new UserProfile(
-                marks.rootKeysId(), name.get(), Optional.of(RootKeys.DISPLAY_NAME), Optional.empty());
+        UserProfile profile =
+                new UserProfile(marks.rootKeysId(), name.get(), Optional.of(RootKeys.DISPLAY_NAME), Optional.empty());
         String subject = "user " + name.get();
         if (stored.isEmpty()
                 && !report.change(

@@ -66,16 +66,21 @@ public final class RootKeys {
         return users.enableKey(user.id(), accessKey, false)
                 .thenRun(() -> LOG.warn(
                         "Disabled the service account {}, because root's name has changed. If you still trust it, run 'flare user key enable {} {}'",
-                        accessKey, user.name(), accessKey));
+                        accessKey,
+                        user.name(),
+                        accessKey));
     }
 
     private CompletionStage<List<UserInfo>> findHolders(String after, List<UserInfo> found) {
         return users.list(after, PAGE_SIZE).thenCompose(page -> {
             page.users().stream()
                     .filter(user -> user.origin().isEmpty())
-                    .filter(user -> user.name().equals(USER) || user.profile().displayName().equals(Optional.of(DISPLAY_NAME)))
+                    .filter(user -> user.name().equals(USER)
+                            || user.profile().displayName().equals(Optional.of(DISPLAY_NAME)))
                     .forEach(found::add);
-            return page.next().map(next -> findHolders(next, found)).orElseGet(() -> CompletableFuture.completedFuture(found));
+            return page.next()
+                    .map(next -> findHolders(next, found))
+                    .orElseGet(() -> CompletableFuture.completedFuture(found));
         });
     }
 }

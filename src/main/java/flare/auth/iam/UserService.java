@@ -339,7 +339,8 @@ public final class UserService {
 
     /** @param subject names a user, key or group */
     public CompletionStage<Void> setDisabledByImport(String subject, boolean isDisabled) {
-        return new CursorStore(store).save("import/" + subject, isDisabled ? new WorkerCursor("disabled", Map.of()) : WorkerCursor.NONE);
+        return new CursorStore(store)
+                .save("import/" + subject, isDisabled ? new WorkerCursor("disabled", Map.of()) : WorkerCursor.NONE);
     }
 
     public CompletionStage<Boolean> isDisabledByImport(String subject) {

@@ -3,6 +3,7 @@ package flare.auth.policy;
 import flare.model.user.S3Actions;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The S3 actions that policies can allow and deny, including some that Flare does not implement yet. */
@@ -13,8 +14,10 @@ final class Actions {
     private static final Set<String> KNOWN = S3Actions.ALL;
 
     /** The actions that are specific to Flare. Only an Allow that names one explicitly grants it. */
-    private static final Set<String> FLARE_ACTIONS =
-            Set.of(PolicyEvaluator.ADMINISTER, PolicyEvaluator.MANAGE_OWN_KEYS, PolicyEvaluator.REPLICATE);
+    private static final Set<String> FLARE_ACTIONS = Stream.concat(
+                    Stream.of(PolicyEvaluator.ADMINISTER, PolicyEvaluator.MANAGE_OWN_KEYS, PolicyEvaluator.REPLICATE),
+                    Stream.of(DelegatedAction.values()).map(DelegatedAction::inFlare))
+            .collect(Collectors.toUnmodifiableSet());
 
     private static final Set<String> POLICY_ACTIONS =
             Set.of("s3:GetBucketPolicy", "s3:PutBucketPolicy", "s3:DeleteBucketPolicy");

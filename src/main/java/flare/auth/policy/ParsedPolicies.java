@@ -102,6 +102,14 @@ public final class ParsedPolicies {
                 .allowed();
     }
 
+    /** Returns true if the principal is allowed this part of administration, and is not denied administration as a whole. */
+    public boolean allowsDelegated(Principal principal, DelegatedAction action, Origin origin, Instant now) {
+        RequestContext context = RequestContext.builder(principal, origin, now).build();
+        return allows(principal, action.inFlare(), origin, now)
+                && !PolicyEvaluator.isExplicitlyDenied(new AccessRequest(
+                        callerOf(principal), PolicyEvaluator.ADMINISTER, AccessRequest.ALL_RESOURCES, context));
+    }
+
     private SourcedPolicy parse(Principal principal, SharedPolicy shared) {
         Kind kind = shared.group().isPresent() ? Kind.GROUP : Kind.ATTACHED;
         PolicySource source = new PolicySource(kind, shared.name().value(), shared.group());

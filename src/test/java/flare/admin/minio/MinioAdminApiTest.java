@@ -326,6 +326,47 @@ class MinioAdminApiTest {
     }
 
     @Test
+    void delegatesSingleAdminActions() {
+        root.call(
+                        "PUT",
+                        "add-canned-policy?name=helpdesk",
+                        allow("'admin:CreateServiceAccount', 'admin:ListU*', 'admin:ServerInfo'"))
+                .ok();
+        root.call(
+                        "PUT",
+                        "add-canned-policy?name=no-admin",
+                        allow("'admin:ListUsers'").replace("Allow", "Deny"))
+                .ok();
+        AdminClient helper = root.addUser("helper", "helpdesk");
+        root.addUser("helped", "readonly");
+
+        assertThat(helper.getEncrypted("list-users").has("helped")).isTrue();
+        helper.get("info").ok();
+        helper.addKey("helped", "backup1", "").ok();
+        assertThat(root.as("backup1").s3("GET", "/photos/cat")).isEqualTo(200);
+        helper.call("DELETE", "remove-user?accessKey=helped", "").isError(403, DENIED, "admin:DeleteUser");
+        helper.get("list-service-accounts?user=helped").isError(403, DENIED, "other users");
+        assertThat(helper.s3("GET", "/photos/cat")).isEqualTo(403);
+
+        root.attach("no-admin", "user", "helper").ok();
+        helper.get("list-users").isError(403, DENIED, "flare:Administer");
+    }
+
+    @Test
+    void disablesRootsServiceAccountsWhenRootsNameChanges(@TempDir Path directory) {
+        try (Flare first = start(directory, "before")) {
+            rootOf(first, "before").addKey("", "old-app", "").ok();
+        }
+        try (Flare second = start(directory, "after")) {
+            AdminClient renamed = rootOf(second, "after");
+            await().until(() -> renamed.as("old-app").s3("GET", "/") == 403);
+            renamed.addKey("", "new-app", "").ok();
+            renamed.addKey("", "new-job", "").ok();
+            assertThat(renamed.as("new-app").s3("GET", "/")).isEqualTo(200);
+        }
+    }
+
+    @Test
     void doesNotMistakeAScriptsPolicyForABuiltInOne() {
         AdminClient carl = root.addUser("carl");
         root.attach("admin", "user", "carl").isError(404, "XMinioAdminNoSuchPolicy", "admin");

@@ -48,6 +48,7 @@ class MinioStackTest {
 
     private static void checkPolicies(AdminClient root) {
         AdminClient app = root.addUser("app", "readonly,diagnostics");
+        app.addKey("", "backup1", "").ok();
         assertThat(app.s3("GET", "/chunks/key")).isEqualTo(200);
         assertThat(app.s3("GET", "/chunks")).isEqualTo(403);
         app.call("POST", "service?action=restart", "").isError(403, "AccessDenied", "flare:Administer");

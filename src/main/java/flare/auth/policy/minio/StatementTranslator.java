@@ -4,6 +4,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import flare.auth.policy.AccessRequest;
+import flare.auth.policy.ActionPatterns;
+import flare.auth.policy.DelegatedAction;
 import flare.auth.policy.PolicyEvaluator;
 import flare.auth.policy.minio.PolicyTranslator.Source;
 import flare.auth.policy.minio.Translation.Kind;
@@ -18,6 +20,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Translates the statements of one policy. A part that cannot be translated narrows an Allow and widens a Deny, so that
@@ -244,8 +247,7 @@ final class StatementTranslator {
     }
 
     /**
-     * Flare has a single permission for administration, so only allowing {@code admin:*} grants it, and denying any
-     * {@code admin:} action denies it. MinIO ignores the resources of these actions.
+     * Only allowing {@code admin:*} grants administration as a whole, and denying any {@code admin:} action denies it. MinIO ignores the resources of these actions.
      */
     private void addAdminStatement(Parsed statement) {
         boolean isImplied = statement.actions().impliesAdminActions()
@@ -257,12 +259,14 @@ final class StatementTranslator {
             return;
         }
         boolean coversAll = actions.stream().anyMatch(MinioActions.ALL_ADMIN_ACTIONS::equalsIgnoreCase);
-        if (statement.allows() && (isImplied || !coversAll)) {
+        if (statement.allows() && isImplied) {
             note(
                     Kind.MISSING,
-                    (isImplied ? "the implied permission for the admin API" : String.join(", ", actions))
-                            + " is left out, because Flare grants administration only as a whole, and only for an"
-                            + " explicit admin:*");
+                    "the implied permission for the admin API is left out, because Flare grants it only for explicit admin: actions");
+            return;
+        }
+        if (statement.allows() && !coversAll) {
+            addDelegation(statement, actions);
             return;
         }
         if (!coversAll) {
@@ -274,6 +278,25 @@ final class StatementTranslator {
             inFlare.add(PolicyEvaluator.MANAGE_OWN_KEYS);
         }
         finish(statement, written.put("Resource", "*"));
+    }
+
+    private void addDelegation(Parsed statement, List<String> patterns) {
+        Set<String> delegated = new TreeSet<>();
+        for (String pattern : patterns) {
+            List<String> matched = Stream.of(DelegatedAction.values())
+                    .filter(action -> ActionPatterns.matches(pattern, action.inMinio()))
+                    .map(DelegatedAction::inFlare)
+                    .toList();
+            if (matched.isEmpty()) {
+                note(Kind.MISSING, pattern + " is left out, because no call of Flare checks that action");
+            }
+            delegated.addAll(matched);
+        }
+        if (!delegated.isEmpty()) {
+            ObjectNode written = start(statement);
+            delegated.forEach(written.putArray("Action")::add);
+            finish(statement, written.put("Resource", "*"));
+        }
     }
 
     /** Keeps Flare's own actions, which need no translation. */

@@ -272,7 +272,7 @@ class PolicyTranslatorTest {
     @Test
     void grantsAdministrationOnlyForAllAdminActions() {
         String all = "{'Effect': 'Allow', 'Action': ['admin:*']}";
-        Translated single = Translated.of("{'Effect': 'Allow', 'Action': ['admin:ServerInfo']}");
+        Translated single = Translated.of("{'Effect': 'Allow', 'Action': ['admin:ServerInfo', 'admin:Heal']}");
         Translated implied = Translated.of(statement("Allow", "*", "*"));
 
         assertThat(Stream.of(
@@ -286,7 +286,9 @@ class PolicyTranslatorTest {
                                 implied)
                         .map(flare -> flare.allows(PolicyEvaluator.ADMINISTER, "*")))
                 .containsExactly(true, true, false, false, false, false, false);
-        assertThat(single.notes(Kind.MISSING)).singleElement().asString().contains("admin:ServerInfo");
+        assertThat(single.notes(Kind.MISSING)).singleElement().asString().contains("admin:Heal");
+        assertThat(single.allows("flare:MinioServerInfo", "*")).isTrue();
+        assertThat(implied.allows("flare:MinioServerInfo", "*")).isFalse();
         assertThat(implied.notes(Kind.MISSING)).hasSize(1);
     }
 
