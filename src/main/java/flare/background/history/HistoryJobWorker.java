@@ -44,7 +44,7 @@ public final class HistoryJobWorker implements Worker {
     /** The number of changes that each job's bucket had before the job's last step, without the job's own. */
     private final Map<Long, Long> changesByJob = new HashMap<>();
 
-    /** The time at which each job first had to wait for a data node. */
+    /** The start of each job's current or failed wait for data nodes. */
     private final Map<Long, Long> waitingSinceNanos = new HashMap<>();
 
     private long listedNanos;
@@ -120,11 +120,14 @@ public final class HistoryJobWorker implements Worker {
         }
         HistoryQuery.PreviewPage page = metadata.readLocal(new HistoryQuery.PreviewStep(bucket, limit));
         ReadabilityCheck.Result checked = readability.check(page.data());
-        if (!checked.isCertain()) {
-            long now = nanoTime.getAsLong();
-            if (now - waitingSinceNanos.computeIfAbsent(job.id(), id -> now) < NODE_TIMEOUT.toNanos()) {
+        long now = nanoTime.getAsLong();
+        // A job that has given up on a node does not wait again, because each of its pages could take that long.
+        if (now - waitingSinceNanos.getOrDefault(job.id(), now) < NODE_TIMEOUT.toNanos()) {
+            if (!checked.isCertain()) {
+                waitingSinceNanos.putIfAbsent(job.id(), now);
                 return Optional.empty();
             }
+            waitingSinceNanos.remove(job.id());
         }
         return Optional.of(new HistoryCommand.ContinueCopy(
                 bucket, job.id(), limit, page.next().orElse(new byte[0]), List.copyOf(checked.unreadableVersions())));

@@ -110,7 +110,7 @@ class HistoryWorkersTest {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void restoreWaitsForASilentDataNodeBeforeItRejectsAnObject(boolean returns) {
-        startRestoreOfABlob();
+        startRestoreOfBlobs(1);
         Worker worker = new HistoryJobWorker(metadata, readability(), () -> nanos);
         verdict = Verdict.NO_RESPONSE;
 
@@ -128,6 +128,22 @@ class HistoryWorkersTest {
     }
 
     @Test
+    void restoreWaitsAgainForADataNodeThatHasReturnedBefore() {
+        startRestoreOfBlobs(200);
+        Worker worker = new HistoryJobWorker(metadata, readability(), () -> nanos);
+
+        for (int step = 0; step < 100 && history().job().isPresent(); step++) {
+            verdict = step % 2 == 0 ? Verdict.NO_RESPONSE : Verdict.GOOD;
+            worker.step();
+            nanos += Duration.ofSeconds(40).toNanos();
+        }
+
+        assertThat(metadata.read(new HistoryQuery.ListJobs(bucket)).get(0).totals())
+                .extracting(RestoreTotals::recovered, RestoreTotals::rejected)
+                .containsExactly(200L, 0L);
+    }
+
+    @Test
     void restoreThatNeedsTheBucketsRulesIsRefusedBelowTheirFeatureLevel(@TempDir Path directory) throws IOException {
         stored.close();
         stored = new StoredMetadata(directory);
@@ -138,7 +154,7 @@ class HistoryWorkersTest {
         metadata = new BlockingMetadata(stored, Duration.ofMinutes(1));
         bucket = stored.execute(new Command.CreateBucket(new BucketName("photos")));
         stored.execute(new HistoryCommand.SetHistory(bucket, KEEP, Optional.empty(), false));
-        startRestoreOfABlob();
+        startRestoreOfBlobs(1);
         HistoryJob job = history().job().orElseThrow();
         stored.execute(new HistoryCommand.CancelJob(bucket, job.id()));
         var restores = new RestoreAdministration(
@@ -199,21 +215,26 @@ class HistoryWorkersTest {
     }
 
     /** Starts to restore a deleted object whose data is on a data node. */
-    private void startRestoreOfABlob() {
+    private void startRestoreOfBlobs(int count) {
         NodeId node = stored.execute(new Command.AddNode(new UUID(9, 9), URI.create("http://127.0.0.1:9"), "zone", 1));
-        BlobId blob = new BlobId(stored.execute(new Command.OpenSession(new UUID(8, 8), Optional.empty())), 1);
-        ChunkRecord chunk = new ChunkRecord(new ChunkId(blob, 0), 10, 1, List.of(node));
-        ObjectKey key = ObjectKey.of("key");
-        long point = stored.execute(new Command.PutObject(
-                        bucket,
-                        key,
-                        10,
-                        "etag",
-                        ObjectAttributes.NONE,
-                        new Command.NewContent.Blob(blob, 1, List.of(chunk)),
-                        WriteCondition.NONE))
-                .version();
-        stored.execute(new Command.DeleteObject(bucket, key, WriteCondition.NONE));
+        long session = stored.execute(new Command.OpenSession(new UUID(8, 8), Optional.empty()));
+        long point = 0;
+        for (int i = 1; i <= count; i++) {
+            BlobId blob = new BlobId(session, i);
+            ChunkRecord chunk = new ChunkRecord(new ChunkId(blob, 0), 10, 1, List.of(node));
+            point = stored.execute(new Command.PutObject(
+                            bucket,
+                            ObjectKey.of("key" + i),
+                            10,
+                            "etag",
+                            ObjectAttributes.NONE,
+                            new Command.NewContent.Blob(blob, 1, List.of(chunk)),
+                            WriteCondition.NONE))
+                    .version();
+        }
+        for (int i = 1; i <= count; i++) {
+            stored.execute(new Command.DeleteObject(bucket, ObjectKey.of("key" + i), WriteCondition.NONE));
+        }
         stored.execute(new HistoryCommand.StartRestore(bucket, point, KeySelection.ALL, false));
     }
 
