@@ -17,8 +17,8 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Tracks free space. It measures periodically and subtracts the bytes written in between, so that admitting a write
- * needs no system call. It empties the trash once that is larger than the space available for writes, and rejects writes
- * when only the reserved space is left.
+ * needs no system call. It empties the trash once both the trash and the recent writes are larger than the space available
+ * for writes, and rejects writes when only the reserved space is left.
  *
  * <p>The stores of one process count each other's writes if they are on the same volume, as with {@code flare server DIR}.
  * If their directories have separate project quotas, this underestimates the free space until the next measurement.
@@ -27,6 +27,8 @@ import java.util.concurrent.atomic.AtomicLong;
 final class SpaceGauge {
 
     private static final long MAX_AGE_NANOS = TimeUnit.SECONDS.toNanos(1);
+    /** The writes of the current and the previous period of this length count as recent. */
+    private static final long WRITE_PERIOD_NANOS = TimeUnit.MINUTES.toNanos(1);
     /** If less than this fraction of the disk is free, compaction becomes more aggressive. */
     private static final double LOW_SPACE_FRACTION = 0.2;
 
@@ -49,6 +51,19 @@ final class SpaceGauge {
 
     private volatile Space measured;
     private volatile long measuredAtNanos;
+    private volatile RecentWrites recentWrites = new RecentWrites(System.nanoTime(), 0, 0);
+
+    private record RecentWrites(long periodStartNanos, long currentBytes, long previousBytes) {
+        RecentWrites plus(long bytes, long nowNanos) {
+            return nowNanos - periodStartNanos < WRITE_PERIOD_NANOS
+                    ? new RecentWrites(periodStartNanos, currentBytes + bytes, previousBytes)
+                    : new RecentWrites(nowNanos, bytes, currentBytes);
+        }
+
+        long bytes() {
+            return currentBytes + previousBytes;
+        }
+    }
 
     /** @param reserve the fraction of the disk to keep free */
     SpaceGauge(FailStopDisk disk, Path directory, double reserve, Trash trash) throws IOException {
@@ -188,8 +203,9 @@ final class SpaceGauge {
         }
     }
 
+    /** A large deletion alone must not empty the trash, because that is the mistake that the trash can undo. */
     private boolean needsTrashSpace() {
-        return trash.usage().files() > 0 && (isFull() || isShortOf(trash.usage().bytes()));
+        return trash.usage().files() > 0 && (isFull() || isShortOf(Math.min(trash.usage().bytes(), recentWrites.bytes())));
     }
 
     private void refreshIfStale() {
@@ -209,6 +225,7 @@ final class SpaceGauge {
         writtenSince.addAndGet(-counted);
         inodes.measureIfDue();
         measuredAtNanos = System.nanoTime();
+        recentWrites = recentWrites.plus(counted, measuredAtNanos);
         if (!isFull()) {
             largestRejected.set(0);
         }

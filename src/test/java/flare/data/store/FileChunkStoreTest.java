@@ -267,6 +267,21 @@ class FileChunkStoreTest {
     }
 
     @Test
+    void keepsALargeTrashUntilWritesNeedItsSpace() {
+        fixture.put(store, chunk(1), bytes(new Random(9), 300_000));
+        store.close();
+        store = StoreFixture.open(disk, ROOT);
+        assertThat(await(store.delete(chunk(1), 1))).isTrue();
+        disk.setCapacity(550_000);
+        store.measureSpace();
+        assertThat(store.trash().files()).isOne();
+
+        fixture.put(store, chunk(2), new byte[150_000]);
+        store.measureSpace();
+        assertThat(store.trash().files()).isZero();
+    }
+
+    @Test
     void writesInFlightReserveTheirFullLength() {
         disk.setCapacity(500_000);
         store.measureSpace();
