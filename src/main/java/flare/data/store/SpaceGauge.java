@@ -205,7 +205,8 @@ final class SpaceGauge {
 
     /** A large deletion alone must not empty the trash, because that is the mistake that the trash can undo. */
     private boolean needsTrashSpace() {
-        return trash.usage().files() > 0 && (isFull() || isShortOf(Math.min(trash.usage().bytes(), recentWrites.bytes())));
+        return trash.usage().files() > 0
+                && (isFull() || isShortOf(Math.min(trash.usage().bytes(), recentWrites.bytes())));
     }
 
     private void refreshIfStale() {

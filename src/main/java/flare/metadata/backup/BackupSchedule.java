@@ -46,6 +46,7 @@ public final class BackupSchedule {
     public static final String DIRECTORY = "meta.backups";
 
     private static final String SUFFIX = ".tar";
+    private static final String ROLLED_BACK = ".rolled-back";
 
     /** @param logIndex the last log index in the backup, or 0 if its header cannot be read */
     public record Stored(Path file, Instant time, long logIndex) {
@@ -133,7 +134,7 @@ public final class BackupSchedule {
                             .isEmpty()) {
                 Path written = writeToAny(directories, stored);
                 LOG.info("Backed up the metadata to {}", written);
-                prune(stored.stream().filter(old -> !old.file().equals(written)).toList(), requested);
+                prune(setAsideRolledBack(stored, Stored.read(written, clock.instant())), requested);
             }
             refresh();
         } catch (IOException e) {
@@ -141,6 +142,30 @@ public final class BackupSchedule {
         } catch (RuntimeException e) {
             report(FlareException.rootMessage(e));
         }
+    }
+
+    /**
+     * Renames the backups that are ahead of the one just written, and returns the other earlier ones. The store was put
+     * back from an older copy, and they would otherwise count as the newest until its log has caught up.
+     */
+    private static List<Stored> setAsideRolledBack(List<Stored> stored, Stored written) throws IOException {
+        List<Stored> older = new ArrayList<>();
+        for (Stored old : stored) {
+            if (old.file().equals(written.file())) {
+                continue;
+            }
+            if (written.logIndex() > 0 && old.logIndex() > written.logIndex()) {
+                Path aside = old.file().resolveSibling(old.file().getFileName() + ROLLED_BACK);
+                DurableFiles.rename(old.file(), aside);
+                LOG.warn(
+                        "Renamed a backup to {}, because it contains changes that the metadata no longer has. Delete"
+                                + " it if the store was rolled back on purpose.",
+                        aside);
+            } else {
+                older.add(old);
+            }
+        }
+        return older;
     }
 
     /** A requested backup replaces the previous requested one, so that a series of them does not push out the daily ones. */

@@ -105,6 +105,20 @@ class BackupScheduleTest {
                 .containsExactlyInAnyOrder("19990101", "20270103");
     }
 
+    @Test
+    void setsAsideTheBackupsThatAreAheadOfAStoreThatWasRolledBack() throws IOException {
+        logIndex = 1000;
+        run("node1", 0);
+        logIndex = 10;
+        now = now.plus(Duration.ofDays(1));
+
+        assertThat(run("node1", 0).newest().map(BackupSchedule.Stored::time)).contains(now);
+        assertThat(backups())
+                .containsExactly(
+                        "a/backups/metadata-node1-20270101T000000Z.tar.rolled-back",
+                        "b/backups/metadata-node1-20270102T000000Z.tar");
+    }
+
     private BackupSchedule.State run(String owner, double reserve) {
         BackupSchedule schedule = schedule(owner, reserve);
         schedule.runIfDue();
