@@ -9,6 +9,7 @@ import flare.auth.sigv4.AccessKeyId;
 import flare.auth.sigv4.SecretKey;
 import flare.auth.sigv4.Signer;
 import flare.auth.sigv4.WireRequest;
+import flare.model.TimeGaps;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
@@ -109,6 +110,10 @@ final class GoldenServer {
             server.start().awaitReady();
             GoldenServer golden = new GoldenServer(server.object("/"));
             golden.write(server.admin("/"));
+            // The downtime is stored as a gap in the log time.
+            server.stop();
+            Sleep.millis(TimeGaps.TOLERANCE.toMillis());
+            server.start().awaitReady();
             // Written before the bucket is encrypted, because ciphertext would make the archive much larger.
             golden.put("/open/coded", CODED);
             golden.assertLevel6Intact(server.admin("/"));
@@ -124,6 +129,7 @@ final class GoldenServer {
             GoldenLogins logins = new GoldenLogins(provider, server.object("/"), server.admin("/"));
             logins.createUsers();
             logins.revoke();
+            new GoldenGrants(server.admin("/")).write();
             server.kill();
         }
         pack(directory, archive);
@@ -276,7 +282,7 @@ final class GoldenServer {
                 .contains("the limit of the access key");
     }
 
-    private static JsonNode apply(URI admin, boolean dryRun, String declaration) throws IOException {
+    static JsonNode apply(URI admin, boolean dryRun, String declaration) throws IOException {
         return Admin.send(HttpRequest.newBuilder(admin.resolve("/admin/apply?dry-run=" + dryRun))
                 .header("Content-Type", "application/json")
                 .POST(BodyPublishers.ofString("{\"text\": \"" + declaration + "\"}")));
@@ -397,7 +403,7 @@ final class GoldenServer {
                 .PUT(BodyPublishers.ofString(json)));
     }
 
-    private static Signer signer(String key, String secret) {
+    static Signer signer(String key, String secret) {
         return new Signer(new AccessKeyId(key), SecretKey.of(secret), "us-east-1");
     }
 

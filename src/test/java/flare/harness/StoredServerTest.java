@@ -50,7 +50,8 @@ class StoredServerTest {
         "level-10, 10",
         "level-11, 11",
         "level-11-final, 11",
-        "level-12, 12"
+        "level-12, 12",
+        "level-13, 13"
     })
     void readsAndWritesDataDirectoriesOfReleasedVersions(String version, int level) throws Exception {
         String archive = "server-" + version + ".zip";
@@ -119,6 +120,9 @@ class StoredServerTest {
         server.assertIntact();
         if (writtenAtLevel >= 4) {
             server.assertLevel4Intact();
+        }
+        if (writtenAtLevel >= 13) {
+            new GoldenGrants(flare.admin()).assertIntact();
         }
         if (writtenAtLevel >= 11) {
             new GoldenEvents(flare.objects(), flare.admin()).assertIntact();
