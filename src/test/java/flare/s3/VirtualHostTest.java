@@ -362,6 +362,14 @@ class VirtualHostTest {
         assertError(ask("PUT", "late.localhost", "/object/key", "x"), 400, "InvalidRequest");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"/site/", "/site"})
+    void aFolderWithItsBucketsNameDoesNotMakeAVirtualHostAnEndpoint(String folder) throws IOException {
+        ask("PUT", "localhost", "/site", "");
+        ask("PUT", "site.localhost", folder, "");
+        assertError(ask("PUT", "site.localhost", "/object/key", "x"), 400, "InvalidRequest");
+    }
+
     @Test
     void rejectsObjectOperationWithoutKey() throws IOException {
         assertError(ask("PUT", "unknown.localhost:8000", "/report.txt?x-id=PutObject", "x"), 400, "InvalidRequest");
@@ -374,7 +382,6 @@ class VirtualHostTest {
     /** The server's host name may start with the name of a bucket. */
     @Test
     void createsBucketAtBucketLikeHostIfRequestIsUnambiguous() throws IOException {
-        ask("PUT", "localhost", "/storage", "");
         assertThat(ask("PUT", "storage.internal", "/storage", "").status()).isEqualTo(200);
         assertThat(ask("PUT", "storage.internal", "/storage/key", "x").status()).isEqualTo(200);
         String configuration = "<CreateBucketConfiguration><LocationConstraint>us-east-1</LocationConstraint>"

@@ -92,26 +92,28 @@ public final class VirtualHostCheck {
                 }
                 return handler.get();
             }
-            return requireMissing(namesSameBucket ? List.of() : candidates, head)
-                    .thenCompose(done -> handler.get())
-                    // A request without a bucket proves nothing: a virtual-hosted listing has the same form.
-                    .thenCompose(response -> response.status().isSuccess()
-                                    && operation.inBucket().isPresent()
-                            ? record(host, request.principal()).thenApply(done -> response)
-                            : CompletableFuture.completedStage(response));
+            return findExisting(candidates).thenCompose(existing -> {
+                if (existing.isPresent() && !namesSameBucket) {
+                    throw error("The host name refers to bucket " + existing.get() + ", but the path does not", head);
+                }
+                // A virtual-hosted listing has no bucket either, and an empty upload looks like a repeated creation.
+                boolean provesPathStyle = existing.isEmpty() && operation.inBucket().isPresent();
+                return handler.get()
+                        .thenCompose(response -> provesPathStyle && response.status().isSuccess()
+                                ? record(host, request.principal()).thenApply(done -> response)
+                                : CompletableFuture.completedStage(response));
+            });
         });
     }
 
-    private CompletionStage<?> requireMissing(List<BucketName> candidates, S3Request head) {
-        CompletionStage<?> checked = CompletableFuture.completedStage(null);
+    private CompletionStage<Optional<BucketName>> findExisting(List<BucketName> candidates) {
+        CompletionStage<Optional<BucketName>> found = CompletableFuture.completedStage(Optional.empty());
         for (BucketName name : candidates) {
-            checked = checked.thenCompose(done -> buckets.find(name)).thenAccept(found -> {
-                if (found.isPresent()) {
-                    throw error("The host name refers to bucket " + name + ", but the path does not", head);
-                }
-            });
+            found = found.thenCompose(earlier -> earlier.isPresent()
+                    ? CompletableFuture.completedStage(earlier)
+                    : buckets.find(name).thenApply(bucket -> bucket.map(info -> name)));
         }
-        return checked;
+        return found;
     }
 
     /** Never fails. After a failed write, the next request tries again. */
