@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.apache.pekko.http.javadsl.model.HttpProtocol;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,8 +20,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Each proxy appends the address of its peer. The list is therefore read from the end, and the first address that is
  * not a trusted proxy is the client. If a proxy reports no address, the client is unknown. The proxy's own address is
- * not used as a fallback, because policies may grant access to that address. For the same reason, a forwarding header
- * that is not used marks the origin as {@link Origin#hidesClient}.
+ * not used as a fallback, because policies may grant access to that address. For the same reason, any of the
+ * {@link ProxySigns} without a trusted address marks the origin as {@link Origin#hidesClient}.
  */
 public final class ClientAddressResolver {
 
@@ -51,8 +52,8 @@ public final class ClientAddressResolver {
             @Nullable InetAddress address, @Nullable String proto) {}
 
     /** @param peer the direct peer of the connection; its headers are used only if it is a trusted proxy */
-    public Origin of(Origin peer, Headers headers) {
-        if (!ProxySigns.hasHeader(headers)) {
+    public Origin of(Origin peer, HttpProtocol protocol, Headers headers) {
+        if (!ProxySigns.isProxied(protocol, headers)) {
             return peer;
         }
         List<Hop> hops = header == ProxyHeader.FORWARDED

@@ -1,6 +1,7 @@
 package flare.http;
 
 import java.util.Set;
+import org.apache.pekko.http.javadsl.model.HttpProtocol;
 import org.apache.pekko.http.javadsl.model.HttpProtocols;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 
@@ -12,12 +13,15 @@ public final class ProxySigns {
 
     private ProxySigns() {}
 
-    /** HTTP/1.0 counts as a sign, because nginx uses it and adds no header unless it is configured to. */
     public static boolean isProxied(HttpRequest request) {
-        return request.protocol().equals(HttpProtocols.HTTP_1_0) || hasHeader(Headers.of(request.getHeaders()));
+        return isProxied(request.protocol(), Headers.of(request.getHeaders()));
     }
 
-    static boolean hasHeader(Headers headers) {
+    /** HTTP/1.0 counts as a sign, because nginx uses it and adds no header unless it is configured to. */
+    static boolean isProxied(HttpProtocol protocol, Headers headers) {
+        if (protocol.equals(HttpProtocols.HTTP_1_0)) {
+            return true;
+        }
         for (String name : HEADERS) {
             if (headers.has(name)) {
                 return true;

@@ -223,7 +223,8 @@ public final class S3Endpoint implements Function<HttpRequest, CompletionStage<H
                 settings.http(),
                 settings.object().maxObjectSize().bytes(),
                 handlers::isUnderPressure);
-        Exchange exchange = new Exchange(telemetry, clientAddresses.of(peer(request), headers), request, headers, body);
+        Exchange exchange = new Exchange(
+                telemetry, clientAddresses.of(peer(request), request.protocol(), headers), request, headers, body);
         return handler.apply(exchange)
                 .thenCompose(exchange::withExtraHeaders)
                 .thenCompose(response -> body.settle(materializer).thenApply(done -> exchange.finish(response)));

@@ -1,5 +1,6 @@
 package flare.http;
 
+import static org.apache.pekko.http.javadsl.model.HttpProtocols.HTTP_1_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import flare.config.HttpSettings.ProxyHeader;
@@ -44,21 +45,22 @@ class ClientAddressResolverTest {
     void ignoresHeadersFromAnUntrustedPeer(String header) {
         Origin peer = origin("192.0.2.9", false);
         Headers spoofed = headers(header, "10.0.0.1", "X-Forwarded-Proto", "https");
-        assertThat(origins.of(peer, spoofed)).isEqualTo(new Origin(peer.address(), false, null, true));
+        assertThat(origins.of(peer, HTTP_1_1, spoofed)).isEqualTo(new Origin(peer.address(), false, null, true));
         assertThat(new ClientAddressResolver(List.of(), ProxyHeader.X_FORWARDED_FOR)
-                        .of(origin("10.0.0.1", true), spoofed))
+                        .of(origin("10.0.0.1", true), HTTP_1_1, spoofed))
                 .isEqualTo(new Origin(origin("10.0.0.1", true).address(), true, null, true));
     }
 
     @Test
     void anUntrustedProxyCannotMakeAPlainRequestSecure() {
         Headers plain = headers("X-Forwarded-For", "192.0.2.1", "X-Forwarded-Proto", "http");
-        assertThat(origins.of(origin("192.0.2.9", true), plain).secure()).isFalse();
+        assertThat(origins.of(origin("192.0.2.9", true), HTTP_1_1, plain).secure())
+                .isFalse();
     }
 
     @Test
     void aTrustedProxyThatSendsAnotherHeaderHidesTheClient() {
-        assertThat(origins.of(origin("10.0.0.1", false), headers("X-Real-IP", "192.0.2.1"))
+        assertThat(origins.of(origin("10.0.0.1", false), HTTP_1_1, headers("X-Real-IP", "192.0.2.1"))
                         .hidesClient())
                 .isTrue();
     }
@@ -90,7 +92,7 @@ class ClientAddressResolverTest {
                 "'' | unknown",
             })
     void readsTheListOfATrustedProxyFromItsEnd(String list, String client) {
-        assertThat(origins.of(origin("10.0.0.1", false), headers("X-Forwarded-For", list))
+        assertThat(origins.of(origin("10.0.0.1", false), HTTP_1_1, headers("X-Forwarded-For", list))
                         .address())
                 .isEqualTo(origin(client, false).address());
     }
@@ -98,20 +100,21 @@ class ClientAddressResolverTest {
     @Test
     void joinsRepeatedHeadersIntoOneList() {
         Headers lines = headers("X-Forwarded-For", "6.6.6.6", "x-forwarded-for", "192.0.2.1, 10.0.0.2");
-        assertThat(origins.of(origin("10.0.0.1", false), lines)).hasToString("192.0.2.1");
+        assertThat(origins.of(origin("10.0.0.1", false), HTTP_1_1, lines)).hasToString("192.0.2.1");
     }
 
     @Test
     void acceptsTheProtocolFromATrustedProxy() {
         Origin proxy = origin("10.0.0.1", false);
-        assertThat(origins.of(proxy, headers("X-Forwarded-For", "192.0.2.1", "X-Forwarded-Proto", "HTTPS")))
+        assertThat(origins.of(proxy, HTTP_1_1, headers("X-Forwarded-For", "192.0.2.1", "X-Forwarded-Proto", "HTTPS")))
                 .isEqualTo(origin("192.0.2.1", true));
-        assertThat(origins.of(proxy, headers("X-Forwarded-For", "192.0.2.1", "X-Forwarded-Proto", "https, http")))
+        assertThat(origins.of(
+                        proxy, HTTP_1_1, headers("X-Forwarded-For", "192.0.2.1", "X-Forwarded-Proto", "https, http")))
                 .isEqualTo(origin("192.0.2.1", false));
         // An encrypted connection from the proxy does not mean that the client's connection is encrypted.
-        assertThat(origins.of(origin("10.0.0.1", true), headers("X-Forwarded-For", "192.0.2.1")))
+        assertThat(origins.of(origin("10.0.0.1", true), HTTP_1_1, headers("X-Forwarded-For", "192.0.2.1")))
                 .isEqualTo(origin("192.0.2.1", false));
-        assertThat(origins.of(origin("10.0.0.1", true), headers())).isEqualTo(origin("10.0.0.1", true));
+        assertThat(origins.of(origin("10.0.0.1", true), HTTP_1_1, headers())).isEqualTo(origin("10.0.0.1", true));
     }
 
     @ParameterizedTest
@@ -133,7 +136,10 @@ class ClientAddressResolverTest {
             })
     void readsForwardedWhereProxiesWriteThat(String header, String client, boolean secure) {
         ClientAddressResolver forwarded = new ClientAddressResolver(PROXIES, ProxyHeader.FORWARDED);
-        assertThat(forwarded.of(origin("10.0.0.1", false), headers("Forwarded", header, "X-Forwarded-For", "6.6.6.6")))
+        assertThat(forwarded.of(
+                        origin("10.0.0.1", false),
+                        HTTP_1_1,
+                        headers("Forwarded", header, "X-Forwarded-For", "6.6.6.6")))
                 .isEqualTo(origin(client, secure));
     }
 
@@ -141,6 +147,7 @@ class ClientAddressResolverTest {
     void readsOnlyTheHeaderThatItsProxiesWrite() {
         assertThat(origins.of(
                         origin("10.0.0.1", false),
+                        HTTP_1_1,
                         headers("Forwarded", "for=6.6.6.6;proto=https", "X-Forwarded-For", "192.0.2.1")))
                 .isEqualTo(origin("192.0.2.1", false));
     }

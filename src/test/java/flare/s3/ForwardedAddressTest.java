@@ -44,5 +44,10 @@ class ForwardedAddressTest {
         assertThat(USERS.port.get(bucket + "/key").statusCode()).isEqualTo(200);
         assertThat(USERS.port.get(bucket + "/key", header, value).body())
                 .contains("AccessDenied", "flare.http.trusted-proxies");
+        assertThat(USERS.port
+                        .send("GET " + bucket + "/key HTTP/1.0\r\nHost: 127.0.0.1\r\nConnection: close\r\n\r\n")
+                        .body())
+                .as("the request that nginx sends for a bare proxy_pass")
+                .contains("AccessDenied", "flare.http.trusted-proxies");
     }
 }

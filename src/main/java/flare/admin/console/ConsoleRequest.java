@@ -47,7 +47,11 @@ record ConsoleRequest(HttpRequest http, Headers headers, RawTarget target, Strin
                 http.getAttribute(HttpServer.SECURE).orElse(false),
                 http.getAttribute(HttpServer.TLS_VERSION).orElse(null));
         return new ConsoleRequest(
-                http, headers, target, target.rawPath().substring(PREFIX.length()), addressResolver.of(peer, headers));
+                http,
+                headers,
+                target,
+                target.rawPath().substring(PREFIX.length()),
+                addressResolver.of(peer, http.protocol(), headers));
     }
 
     AuditEntry audit() {

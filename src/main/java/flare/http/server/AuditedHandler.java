@@ -100,7 +100,9 @@ public final class AuditedHandler implements Function<HttpRequest, CompletionSta
                         .orElse(null),
                 false);
         AuditEntry entry = log.begin(api)
-                .set(AuditField.REMOTE, addresses.of(peer, headers).toString())
+                .set(
+                        AuditField.REMOTE,
+                        addresses.of(peer, request.protocol(), headers).toString())
                 .set(AuditField.HOST, headers.first(GuardHeaders.HOST).orElse(""))
                 .set(AuditField.USER_AGENT, headers.first("user-agent").orElse(""));
         return serve(entry, request, headers.first(GuardHeaders.RAW_TARGET).orElse(""), handler);

@@ -97,11 +97,13 @@ public final class VirtualHostCheck {
                     throw error("The host name refers to bucket " + existing.get() + ", but the path does not", head);
                 }
                 // A virtual-hosted listing has no bucket either, and an empty upload looks like a repeated creation.
-                boolean provesPathStyle = existing.isEmpty() && operation.inBucket().isPresent();
+                boolean provesPathStyle =
+                        existing.isEmpty() && operation.inBucket().isPresent();
                 return handler.get()
-                        .thenCompose(response -> provesPathStyle && response.status().isSuccess()
-                                ? record(host, request.principal()).thenApply(done -> response)
-                                : CompletableFuture.completedStage(response));
+                        .thenCompose(
+                                response -> provesPathStyle && response.status().isSuccess()
+                                        ? record(host, request.principal()).thenApply(done -> response)
+                                        : CompletableFuture.completedStage(response));
             });
         });
     }
