@@ -21,7 +21,8 @@ import java.util.stream.Collectors;
  * the action {@code flare:Replicate}. Level 11 adds change logs, targets, notifications and replication.
  * Level 12 adds the source of a login, the records of withdrawn grants and removed users, and key serial numbers.
  * It also adds SSE-KMS, renames, sequencers that follow the time, buckets that drop leading slashes, conditional changes of rules,
- * source stamps on delete markers, bucket history and forks.
+ * source stamps on delete markers, bucket history and forks. Level 13 adds the gaps in the log time, the grants of
+ * declarations, the rules and checks of restores, lifecycle rules that keep more than 100 versions, and key shares.
  */
 public final class FeatureLevel {
 
