@@ -13,9 +13,12 @@ final class Actions {
 
     private static final Set<String> KNOWN = S3Actions.ALL;
 
+    private static final Set<String> GENERAL_ACTIONS =
+            Set.of(PolicyEvaluator.ADMINISTER, PolicyEvaluator.MANAGE_OWN_KEYS, PolicyEvaluator.REPLICATE);
+
     /** The actions that are specific to Flare. Only an Allow that names one explicitly grants it. */
     private static final Set<String> FLARE_ACTIONS = Stream.concat(
-                    Stream.of(PolicyEvaluator.ADMINISTER, PolicyEvaluator.MANAGE_OWN_KEYS, PolicyEvaluator.REPLICATE),
+                    GENERAL_ACTIONS.stream(),
                     Stream.of(DelegatedAction.values()).map(DelegatedAction::inFlare))
             .collect(Collectors.toUnmodifiableSet());
 
@@ -87,6 +90,11 @@ final class Actions {
      */
     static boolean namesExplicitly(WildcardPattern pattern, String action) {
         return matches(pattern, action) && !matches(pattern, SERVICE);
+    }
+
+    /** Omits the delegated actions, because a pattern such as {@code *Policy} matches them by accident. */
+    static boolean namesGeneralFlareAction(WildcardPattern pattern) {
+        return GENERAL_ACTIONS.stream().anyMatch(action -> namesExplicitly(pattern, action));
     }
 
     static boolean namesFlareAction(WildcardPattern pattern) {
