@@ -89,6 +89,9 @@ public final class FeatureLevel {
     /** The level from which the grants of declarations are recorded. */
     public static final int DECLARED_GRANTS = 13;
 
+    /** The level from which a policy can deny or exclude single calls of MinIO's admin API. */
+    public static final int DELEGATED_ACTIONS = 13;
+
     /** The level from which restores, forks, renames and imports obey the present rules of their bucket. */
     public static final int DESTINATION_RULES = 13;
 

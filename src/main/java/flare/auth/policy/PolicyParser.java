@@ -158,7 +158,8 @@ final class PolicyParser {
             boolean isS3Action =
                     action.equals("*") || WildcardPattern.lowerCase(action).startsWith(Actions.SERVICE);
             if ((isS3Action && Actions.matchesAnyAction(pattern))
-                    || (bucket.isEmpty() && (Actions.namesGeneralFlareAction(pattern) || ActionPatterns.namesFlareAction(action)))) {
+                    || (bucket.isEmpty()
+                            && (Actions.namesGeneralFlareAction(pattern) || ActionPatterns.namesFlareAction(action)))) {
                 patterns.add(pattern);
             } else if (negated ? !Actions.belongsToOtherService(action) : !(allows && mayBeIgnored(action))) {
                 rejected.add("'" + action + "'");

@@ -27,16 +27,15 @@ final class PolicyLevel {
         try (JsonParser parser = JSON.createParser(policy.bytes())) {
             int level = 1;
             boolean deniesOrExcludes = false;
-            boolean namesListen = false;
+            int levelIfNotIgnored = 1;
             for (JsonToken token = parser.nextToken(); token != null; token = parser.nextToken()) {
                 String text = parser.getText();
                 level = Math.max(level, ofToken(token, text, parser.getParsingContext()));
                 deniesOrExcludes |= text.equalsIgnoreCase("Deny") || text.equals("NotAction");
-                namesListen |= text.equalsIgnoreCase(S3Actions.LISTEN);
+                levelIfNotIgnored = Math.max(levelIfNotIgnored, ofIgnoredAction(text, parser.getParsingContext()));
                 if (token == JsonToken.END_OBJECT && isField(parser.getParsingContext(), "Statement")) {
-                    // Older versions ignore this action if an Allow names it in full, and reject it elsewhere.
-                    level = Math.max(level, namesListen && deniesOrExcludes ? FeatureLevel.CHANGES : 1);
-                    namesListen = false;
+                    level = Math.max(level, deniesOrExcludes ? levelIfNotIgnored : 1);
+                    levelIfNotIgnored = 1;
                     deniesOrExcludes = false;
                 }
             }
@@ -59,6 +58,18 @@ final class PolicyLevel {
             return ofAction(text);
         }
         return CLAIM_VARIABLE.matcher(lowerCase).find() ? FeatureLevel.IDENTITY : 1;
+    }
+
+    /** Returns the level of an action that older versions ignore in an Allow, and reject elsewhere. */
+    private static int ofIgnoredAction(String text, JsonStreamContext context) {
+        if (text.equalsIgnoreCase(S3Actions.LISTEN)) {
+            return FeatureLevel.CHANGES;
+        }
+        boolean isDelegated = (isField(context, "Action") || isField(context, "NotAction"))
+                && text.toLowerCase(Locale.ROOT).startsWith("flare:")
+                && !matches(text, "flare:administer")
+                && ofAction(text) == 1;
+        return isDelegated ? FeatureLevel.DELEGATED_ACTIONS : 1;
     }
 
     private static boolean isField(JsonStreamContext context, String name) {

@@ -66,6 +66,17 @@ class PolicyLevelTest {
     @ParameterizedTest
     @ValueSource(
             strings = {
+                "'Action': 'flare:MinioCreateUser', 'Effect': 'Deny'",
+                "'Effect': 'Allow', 'NotAction': ['FLARE:*User*']"
+            })
+    void aDelegatedActionNeedsItsLevelWhereOlderVersionsRejectIt(String fields) {
+        assertLevel(fields, FeatureLevel.DELEGATED_ACTIONS);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "'Effect': 'Allow', 'Action': 'flare:MinioListUsers'}, {'Effect': 'Deny', 'Action': 'flare:Administer'",
                 "'Action': ['*', 's3:*', 'flare:*', 'flare:Administer', 's3:*Keys']",
                 "'Sid': 'flare:ManageOwnKeys', 'Resource': '*Keys'",
                 "'Resource': 'arn:aws:s3:::home/${aws:username}/jwt:sub'",
