@@ -152,6 +152,23 @@ class MinioModeTest {
         assertThat(resolve(own + equivalent).settings().s3().rootAccessKey()).contains("own");
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "MINIO_STORAGE_CLASS_STANDARD, EC:0",
+        "MINIO_KMS_SERVICE_HOST, 10.0.0.7",
+        "MINIO_KMS_PORT, tcp://10.0.0.7:7373",
+        "MINIO_KMS_PORT_7373_TCP_PROTO, tcp"
+    })
+    void acceptsAnIgnoredVariableThatAsksForNoProtection(String name, String value) {
+        variables.put(name, value);
+
+        assertThat(resolve("flare.s3 { root-access-key = own, root-secret-key = own-secret }")
+                        .settings()
+                        .s3()
+                        .rootAccessKey())
+                .contains("own");
+    }
+
     @Test
     void thereAreNoDefaultCredentials() {
         variables.clear();

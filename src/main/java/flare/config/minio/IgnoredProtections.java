@@ -17,8 +17,9 @@ public final class IgnoredProtections {
                     "FLARE_ROOT_ACCESS_KEY and FLARE_ROOT_SECRET_KEY",
                     List.of("s3.root-access-key", "s3.root-secret-key", "s3.root-secret-key-file")),
             new Protection("MINIO_KMS_AUTO_ENCRYPTION", "FLARE_AUTO_ENCRYPTION", List.of("encryption.automatic")),
+            // Kubernetes sets the SERVICE and PORT variables if a service is named minio-kms.
             new Protection(
-                    "MINIO_KMS_(?!AUTO_ENCRYPTION$).*",
+                    "MINIO_KMS_(?!AUTO_ENCRYPTION$|SERVICE_|PORT$|PORT_).*",
                     "FLARE_STATIC_KEY",
                     List.of("encryption.static-key", "encryption.static-key-file", "encryption.key-file")),
             new Protection(
@@ -35,7 +36,7 @@ public final class IgnoredProtections {
         for (Protection protection : PROTECTIONS) {
             List<String> names = environment.names().stream()
                     .filter(name -> name.matches(protection.variables())
-                            && !environment.first(name).orElseThrow().isOff())
+                            && isOn(environment.first(name).orElseThrow()))
                     .toList();
             if (!names.isEmpty() && protection.settings().stream().noneMatch(key -> own.isSet("flare." + key))) {
                 problems.add("Remove " + String.join(", ", names) + ", or set " + protection.remedy() + ".");
@@ -45,5 +46,9 @@ public final class IgnoredProtections {
             throw new InvalidSettingException("Cannot start without the protection that MinIO's variables ask for. "
                     + reason + "\n  " + String.join("\n  ", problems));
         }
+    }
+
+    private static boolean isOn(MinioEnvironment.Value value) {
+        return !value.isOff() && !value.text().equalsIgnoreCase("EC:0");
     }
 }
