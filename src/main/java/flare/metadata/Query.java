@@ -239,7 +239,7 @@ public sealed interface Query<R> {
     record GetRemovalTime(String provider, String subject) implements Query<Long> {}
 
     /** Returns the grants that follow {@code after}, each with the name of the declaration that has given it. */
-    record ListDeclaredGrants(String after, int limit) implements Query<SortedMap<String, String>> {}
+    record ListDeclaredGrants(String after, int limit) implements Query<Map<String, String>> {}
 
     record GetUser(CanonicalId id) implements Query<Optional<UserInfo>> {}
 

@@ -15,6 +15,7 @@ import flare.model.user.PolicyName;
 import flare.model.user.UserInfo;
 import flare.model.user.UserName;
 import java.util.Collections;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -77,12 +78,12 @@ record Grants(
 
     private static Map<Grant, String> readRecords(Metadata metadata) {
         Map<Grant, String> recorded = new HashMap<>();
-        SortedMap<String, String> page;
+        Map<String, String> page;
         String after = "";
         do {
             page = await(metadata.read(new Query.ListDeclaredGrants(after, PAGE_SIZE)));
             page.forEach((key, owner) -> recorded.put(Grant.parse(key), owner));
-            after = page.isEmpty() ? after : page.lastKey();
+            after = page.isEmpty() ? after : Collections.max(page.keySet());
         } while (page.size() == PAGE_SIZE);
         return recorded;
     }

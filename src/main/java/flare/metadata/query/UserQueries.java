@@ -139,7 +139,7 @@ final class UserQueries {
                 .map(row -> decodePolicy(name, row));
     }
 
-    private SortedMap<String, String> declaredGrants(Query.ListDeclaredGrants list) {
+    private Map<String, String> declaredGrants(Query.ListDeclaredGrants list) {
         CopyQueries.checkLimit(list.limit());
         SortedMap<String, String> found = new TreeMap<>();
         IdentityRows.scan(
