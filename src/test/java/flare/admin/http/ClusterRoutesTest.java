@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import flare.admin.json.NodeHealth;
 import flare.metadata.Command;
+import flare.metadata.WorkerCursor;
 import flare.model.NodeId;
 import java.util.List;
 import java.util.Optional;
@@ -161,7 +162,9 @@ class ClusterRoutesTest extends AdminPortFixture {
                         .intValue())
                 .isEqualTo(200);
         assertThat(metadata.submitted)
-                .containsExactly(new Command.SetClusterSettings(Optional.of(2), Optional.of("consistent-hash")));
+                .containsExactly(
+                        new Command.ControlWorker(WorkerCursor.CHOSEN_COPIES, Command.WorkerAction.PAUSE),
+                        new Command.SetClusterSettings(Optional.of(2), Optional.of("consistent-hash")));
         for (String wrong : List.of("", "?copies=many", "?colour=red", "?feature-level=2&copies=2")) {
             assertThat(send(LOOPBACK, HttpRequest.POST("/admin/settings" + wrong))
                             .status()

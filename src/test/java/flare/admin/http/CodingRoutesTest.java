@@ -3,6 +3,7 @@ package flare.admin.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import flare.admin.json.NodeHealth;
+import flare.metadata.Command;
 import flare.model.layout.Coding;
 import flare.model.layout.CodingPolicy;
 import flare.model.layout.FailureDomain;
@@ -35,7 +36,7 @@ class CodingRoutesTest extends AdminPortFixture {
 
         assertThat(rejected.status().intValue()).isEqualTo(409);
         assertThat(json(rejected).path("error").asText()).startsWith(INCREASE).contains("--force");
-        assertThat(metadata.submitted).isEmpty();
+        assertNothingChanged();
         assertThat(json(set("coding=auto&force=true")).path("warning").asText()).isEqualTo(INCREASE);
     }
 
@@ -58,8 +59,15 @@ class CodingRoutesTest extends AdminPortFixture {
         assertThat(rejected.status().intValue()).isEqualTo(409);
         assertThat(json(rejected).path("error").asText())
                 .startsWith("Cannot lower copies to 1: with coding 2+1, small objects need 2 copies");
-        assertThat(metadata.submitted).isEmpty();
+        assertNothingChanged();
         assertThat(set("copies=2").status().intValue()).isEqualTo(200);
+    }
+
+    /** A rejected change records the choice of the operator, and then takes that record back. */
+    private void assertNothingChanged() {
+        assertThat(metadata.submitted)
+                .extracting(command -> ((Command.ControlWorker) command).action())
+                .containsExactly(Command.WorkerAction.PAUSE, Command.WorkerAction.RESUME);
     }
 
     private HttpResponse set(String query) {

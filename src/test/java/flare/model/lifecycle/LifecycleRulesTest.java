@@ -115,7 +115,7 @@ class LifecycleRulesTest {
                 .isInstanceOf(IllegalArgumentException.class);
         assertThatThrownBy(() -> new Noncurrent(Optional.empty(), Optional.empty()))
                 .isInstanceOf(IllegalArgumentException.class);
-        assertThatThrownBy(() -> new Noncurrent(Optional.of(1), Optional.of(101)))
+        assertThatThrownBy(() -> new Noncurrent(Optional.of(1), Optional.of(Noncurrent.MAX_KEPT + 1)))
                 .isInstanceOf(IllegalArgumentException.class);
         assertThatThrownBy(() -> new LifecycleRules(List.of(expiring(ALL, 1), expiring(ALL, 2))))
                 .isInstanceOf(IllegalArgumentException.class);
