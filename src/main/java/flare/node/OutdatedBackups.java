@@ -18,7 +18,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Replaces this process's newest backup when the data of live objects is no longer where that backup records it: after
- * a recode, and after the moves that follow a change of the nodes. A backup after a recode also releases the replaced
+ * a recode, after the moves that follow a change of the nodes, and after the store was put back from an older copy.
+ * A backup after a recode also releases the replaced
  * blobs (invariant E15). All work runs on the thread of the schedule.
  */
 final class OutdatedBackups {
@@ -61,7 +62,7 @@ final class OutdatedBackups {
         long startNanos = System.nanoTime();
         boolean succeeded;
         try {
-            succeeded = coverRecode() && coverMoves();
+            succeeded = coverRollback() && coverRecode() && coverMoves();
         } catch (RuntimeException e) {
             LOG.debug("Cannot check whether the newest backup is outdated", e);
             succeeded = false;
@@ -72,6 +73,21 @@ final class OutdatedBackups {
         } else if (!metadata.changes().trySleep(wake, elapsed)) {
             pollAfter(POLL_INTERVAL);
         }
+    }
+
+    /** Returns false if a backup has failed. */
+    private boolean coverRollback() {
+        if (!isScheduled || !isAheadOfStore()) {
+            return true;
+        }
+        // A consistent read waits until this process has caught up, as it must after a restart.
+        metadata.read(RecodeBackups.QUERY);
+        return !isAheadOfStore() || backUp();
+    }
+
+    private boolean isAheadOfStore() {
+        // The applied index may be published shortly after the state that this process has exported.
+        return schedule.newestLogIndex() > Math.max(metadata.appliedIndex(), schedule.writtenLogIndex());
     }
 
     /** Returns false if a backup has failed. */
@@ -86,6 +102,10 @@ final class OutdatedBackups {
             return false;
         }
         if (contains(backups.recoded()) && (isScheduled ? backups.isExportNeeded() : backups.needsOldBlobs())) {
+            // The index of an earlier file proves nothing, because the store may have been rolled back since.
+            if (schedule.writtenLogIndex() < logIndexOf(backups.recoded()) && !backUp()) {
+                return false;
+            }
             metadata.submit(backups.record(isScheduled, metadata.term()));
         }
         return true;
@@ -116,7 +136,11 @@ final class OutdatedBackups {
 
     /** Returns true if the newest backup contains the command that has assigned a worker's start number. */
     private boolean contains(long startNumber) {
-        return schedule.newestLogIndex() >= startNumber / EntryCodec.MAX_COMMANDS;
+        return schedule.newestLogIndex() >= logIndexOf(startNumber);
+    }
+
+    private static long logIndexOf(long startNumber) {
+        return startNumber / EntryCodec.MAX_COMMANDS;
     }
 
     private boolean backUp() {

@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Writes a metadata backup when the newest one is older than the interval or on request, and then deletes the oldest ones. The files
- * are its only state. It never touches the backups of another cluster or process in the same directory.
+ * are its only durable state. It never touches the backups of another cluster or process in the same directory.
  */
 public final class BackupSchedule {
     private static final Logger LOG = LoggerFactory.getLogger(BackupSchedule.class);
@@ -88,6 +88,7 @@ public final class BackupSchedule {
     private final InstantSource clock;
     private final String prefix;
     private volatile State state = new State(Optional.empty(), Optional.empty());
+    private volatile long writtenLogIndex;
 
     public BackupSchedule(
             BackupSettings settings, Destination destination, Supplier<BackupSource> export, InstantSource clock) {
@@ -113,6 +114,11 @@ public final class BackupSchedule {
         return state.newest().map(Stored::logIndex).orElse(0L);
     }
 
+    /** Returns the last log index in the last backup that this instance has written, or 0 if there is none. */
+    public long writtenLogIndex() {
+        return writtenLogIndex;
+    }
+
     /** Writes a backup if one is due. Blocks, and must not run concurrently. */
     public void runIfDue() {
         run(false);
@@ -132,9 +138,10 @@ public final class BackupSchedule {
                             .filter(last ->
                                     last.time().plus(settings.interval()).isAfter(clock.instant()))
                             .isEmpty()) {
-                Path written = writeToAny(directories, stored);
-                LOG.info("Backed up the metadata to {}", written);
-                prune(setAsideRolledBack(stored, Stored.read(written, clock.instant())), requested);
+                Stored written = Stored.read(writeToAny(directories, stored), clock.instant());
+                LOG.info("Backed up the metadata to {}", written.file());
+                prune(setAsideRolledBack(stored, written), requested);
+                writtenLogIndex = written.logIndex();
             }
             refresh();
         } catch (IOException e) {
