@@ -23,6 +23,7 @@ public record EncryptionSettings(
 
     public static final String FILE = "encryption-key";
     public static final String SHARE_FILE = FILE + ".share";
+    public static final String MARKER_FILE = FILE + ".location";
 
     public EncryptionSettings {
         if (staticKeyFile
@@ -50,7 +51,7 @@ public record EncryptionSettings(
      * missing at startup, the marker distinguishes an unmounted disk from a process that never had the key.
      */
     public Optional<Path> markerIn(Path dataDir) {
-        return keyFile.map(elsewhere -> dataDir.resolve(FILE + ".location"));
+        return keyFile.map(elsewhere -> dataDir.resolve(MARKER_FILE));
     }
 
     /** Omits the static key. */

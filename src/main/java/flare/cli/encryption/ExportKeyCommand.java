@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
@@ -45,6 +46,11 @@ final class ExportKeyCommand implements Runnable {
             description = "Two or more of the server's disks, or the data directory of a server without flare.disks.")
     private List<String> directories = List.of();
 
+    @Option(
+            names = "--partial",
+            description = "Export the keys that are found, even if another key is incomplete or its file is missing.")
+    private boolean partial;
+
     @Override
     public void run() {
         ExportedKeys export;
@@ -56,8 +62,12 @@ final class ExportKeyCommand implements Runnable {
         PrintWriter err = spec.commandLine().getErr();
         export.problems().forEach(problem -> err.println("flare: warning: " + problem));
         if (!export.incomplete().isEmpty()) {
-            throw failure("found too few shares of the key " + String.join(", ", export.incomplete())
-                    + ". List more of the server's disks, or its data directory");
+            reportGap(
+                    "found too few shares of the key " + String.join(", ", export.incomplete()),
+                    "List more of the server's disks, or its data directory");
+        }
+        for (Path missing : export.missingFiles()) {
+            reportGap("found no key in the server's key file " + missing, "Mount its disk, or make it readable");
         }
         if (export.fingerprints().isEmpty()) {
             throw failure("found no key in " + String.join(" ", directories) + ". 'flare encryption status' shows"
@@ -67,6 +77,14 @@ final class ExportKeyCommand implements Runnable {
         err.println("Exported the key " + String.join(", ", export.fingerprints())
                 + ". Keep it apart from the metadata backups.");
         err.flush();
+    }
+
+    private void reportGap(String gap, String remedy) {
+        if (!partial) {
+            throw failure(gap + ". " + remedy + ". If 'flare encryption status' shows that the server does not use it,"
+                    + " add --partial");
+        }
+        spec.commandLine().getErr().println("flare: warning: " + gap + ".");
     }
 
     private void write(String content) {

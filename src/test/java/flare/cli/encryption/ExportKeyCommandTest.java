@@ -9,6 +9,7 @@ import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 class ExportKeyCommandTest {
 
     private static final String KEY = "000102030405060708090a0b0c0d0e0f101112131415161718191a1b1c1d1e1f";
+    private static final String OTHER_KEY = "ab".repeat(32);
 
     private final StringWriter out = new StringWriter();
     private final StringWriter err = new StringWriter();
@@ -64,14 +66,47 @@ class ExportKeyCommandTest {
         assertThat(file).hasContent("another key");
     }
 
+    @Test
+    void ignoresAShareWhoseFingerprintIsDamaged() throws IOException {
+        writeShare("disk3", "v1 b6e5a7ad4caf771d 1 54722316c7e6e7a11b02c292f261b4399b6432fbc298a0c0ace151078b5e15bf");
+
+        assertThat(export("-", root + "/disk{1...3}")).as("%s", err).isZero();
+        assertThat(out.toString()).endsWith("\n" + KEY + "\n");
+    }
+
+    @Test
+    void skipsTheLoneShareOfAnotherKeyOnlyOnRequest() throws IOException {
+        writeShare("disk3", "v1 0123456789abcdef 3 " + OTHER_KEY);
+
+        assertThat(export("-", root + "/disk{1...3}")).isOne();
+        assertThat(err.toString()).contains("--partial");
+
+        assertThat(export("--partial", "-", root + "/disk{1...3}")).isZero();
+        assertThat(out.toString()).endsWith("\n" + KEY + "\n");
+        assertThat(err.toString()).contains("warning: found too few shares of the key 0123456789abcdef");
+    }
+
+    @Test
+    void includesTheKeyFileThatHasReplacedTheShares() throws IOException {
+        Path moved = root.resolve("moved");
+        Files.writeString(root.resolve("disk1/encryption-key.location"), moved + "\n");
+
+        assertThat(export("-", root + "/disk{1...2}")).isOne();
+        assertThat(err.toString()).contains(moved.toString());
+
+        Files.writeString(moved, KEY + "\n" + OTHER_KEY + "\n");
+        assertThat(export("-", root + "/disk{1...2}")).isZero();
+        assertThat(out.toString()).endsWith("\n" + KEY + "\n" + OTHER_KEY + "\n");
+    }
+
     private void writeShare(String disk, String line) throws IOException {
         Files.writeString(Files.createDirectory(root.resolve(disk)).resolve("encryption-key.share"), line + "\n");
     }
 
-    private int export(String file, String directories) {
+    private int export(String... arguments) {
         return FlareCommand.create()
                 .setOut(new PrintWriter(out, true))
                 .setErr(new PrintWriter(err, true))
-                .execute("encryption", "export-key", file, directories);
+                .execute(Stream.concat(Stream.of("encryption", "export-key"), Stream.of(arguments)).toArray(String[]::new));
     }
 }
