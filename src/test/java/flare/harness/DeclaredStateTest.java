@@ -110,6 +110,25 @@ class DeclaredStateTest {
     }
 
     @Test
+    void aQuotaKeepsTheLimitThatItLeavesOut() throws IOException {
+        apply("buckets.limited.quota.max-objects = 7");
+
+        assertThat(apply("buckets.limited.quota = 1KiB")).contains("set quota to 1.0 KiB and 7 objects");
+        assertThat(apply("buckets.limited.quota.max-objects = 7")).startsWith("No changes");
+        assertThat(apply("buckets.limited.quota.max-bytes = none")).contains("set quota to 7 objects");
+        assertThat(apply("buckets.limited.quota.max-objects = none")).contains("set quota to none");
+    }
+
+    @Test
+    void doesNotShortenAChangeFeed() throws IOException {
+        apply("buckets.feed.changes = 2d");
+
+        assertThat(apply("buckets.feed.changes = 1h")).contains("No changes", "set feed changes 1h --weaken");
+        assertThat(apply("buckets.feed.changes = 3d")).contains("Applied 1 change");
+        assertThat(apply("buckets.feed.changes = none")).contains("Applied 1 change");
+    }
+
+    @Test
     @Tag("full")
     void applyingEverySettingTwiceChangesNothing() throws IOException {
         String all = """

@@ -5,8 +5,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import flare.auth.policy.BucketAccess;
 import flare.auth.policy.Policy;
 import flare.metadata.FeatureLevel;
-import flare.model.BucketInfo;
 import flare.model.BucketInfo.DocumentKind;
+import flare.model.BucketInfo;
 import flare.model.BucketName;
 import flare.model.ByteSize;
 import flare.model.Quota;
@@ -18,6 +18,7 @@ import flare.model.target.TargetName;
 import flare.model.text.Plurals;
 import flare.model.user.UserName;
 import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
@@ -37,6 +38,10 @@ final class BucketPlanner {
      */
     private static final List<BucketSetting> EVENT_SETTINGS =
             List.of(BucketSetting.CHANGES, BucketSetting.REPLICATION, BucketSetting.NOTIFICATIONS);
+
+    /** The retentions that a declaration cannot weaken, with their names for warnings. */
+    private static final Map<BucketSetting, String> RETENTIONS = new EnumMap<>(Map.of(
+            BucketSetting.OBJECT_LOCK, "default retention", BucketSetting.CHANGES, "change feed retention"));
 
     private final Declaration.Bucket wanted;
     private final BucketName name;
@@ -107,20 +112,20 @@ final class BucketPlanner {
         List<String> warnings = new ArrayList<>(wanted.history()
                 .map(declared -> declared.warnings(name, existing.flatMap(Snapshot.Bucket::history), snapshot))
                 .orElse(List.of()));
-        BucketSetting lock = BucketSetting.OBJECT_LOCK;
-        wanted.document(lock)
-                .filter(this::weakensLock)
-                .ifPresent(document -> warnings.add("Bucket " + name + " keeps its default retention "
-                        + lock.summarize(stored(lock).orElseThrow())
-                        + ", because a declaration cannot weaken it. Run 'flare bucket set " + name + " object-lock "
-                        + lock.summarize(document) + " --weaken'"));
+        RETENTIONS.forEach((setting, label) -> wanted.document(setting)
+                .filter(document -> weakensRetention(setting, document))
+                .ifPresent(document -> warnings.add("Bucket " + name + " keeps its " + label + " "
+                        + setting.summarize(stored(setting).orElseThrow())
+                        + ", because a declaration cannot weaken it. Run 'flare bucket set " + name + " "
+                        + setting.cliName() + " " + setting.summarize(document) + " --weaken'")));
         return warnings;
     }
 
-    private boolean weakensLock(String document) {
-        return stored(BucketSetting.OBJECT_LOCK)
-                .filter(old -> new StoredSetting(BucketSetting.OBJECT_LOCK, old).isWeakenedBy(document))
-                .isPresent();
+    private boolean weakensRetention(BucketSetting setting, String document) {
+        return RETENTIONS.containsKey(setting)
+                && stored(setting)
+                        .filter(old -> new StoredSetting(setting, old).isWeakenedBy(document))
+                        .isPresent();
     }
 
     /** Warns if a bucket is public although its declaration suggests that it is private. */
@@ -220,7 +225,7 @@ final class BucketPlanner {
                     .filter(current -> keyName(merge(setting, document)).equals(keyName(current)))
                     .isPresent();
         }
-        return (setting == BucketSetting.OBJECT_LOCK && weakensLock(document))
+        return weakensRetention(setting, document)
                 || stored(setting).filter(merge(setting, document)::equals).isPresent();
     }
 
@@ -255,8 +260,10 @@ final class BucketPlanner {
         }
     }
 
-    private void planQuota(Quota quota) {
-        if (quota.equals(existing.map(Snapshot.Bucket::quota).orElse(Quota.NONE))) {
+    private void planQuota(DeclaredQuota declared) {
+        Quota stored = existing.map(Snapshot.Bucket::quota).orElse(Quota.NONE);
+        Quota quota = declared.applyTo(stored);
+        if (quota.equals(stored)) {
             return;
         }
         String limits = Stream.of(

@@ -145,22 +145,28 @@ record BucketReader(Values values) {
         }
     }
 
-    private static Quota quota(HoconNode node) {
-        if (!node.isBlock()) {
-            return List.of("none", "off").contains(word(node))
-                    ? Quota.NONE
-                    : Values.checked(node, () -> new Quota(Optional.of(size(node)), Optional.empty()));
+    private static DeclaredQuota quota(HoconNode node) {
+        if (!node.isBlock() && isNone(node)) {
+            return new DeclaredQuota(Quota.NONE, false, false);
         }
-        Map<String, HoconNode> limits = node.fields(List.of(MAX_BYTES, MAX_OBJECTS));
-        Optional<Long> bytes = Optional.ofNullable(limits.get(MAX_BYTES)).map(BucketReader::size);
-        Optional<Long> objects = Optional.ofNullable(limits.get(MAX_OBJECTS)).map(BucketReader::count);
-        return Values.checked(node, () -> new Quota(bytes, objects));
+        Map<String, HoconNode> limits =
+                node.isBlock() ? node.fields(List.of(MAX_BYTES, MAX_OBJECTS)) : Map.of(MAX_BYTES, node);
+        Optional<HoconNode> bytes = Optional.ofNullable(limits.get(MAX_BYTES));
+        Optional<HoconNode> objects = Optional.ofNullable(limits.get(MAX_OBJECTS));
+        Optional<Long> maxBytes = bytes.filter(limit -> !isNone(limit)).map(BucketReader::size);
+        Optional<Long> maxObjects = objects.filter(limit -> !isNone(limit)).map(BucketReader::count);
+        return new DeclaredQuota(
+                Values.checked(node, () -> new Quota(maxBytes, maxObjects)), bytes.isEmpty(), objects.isEmpty());
+    }
+
+    private static boolean isNone(HoconNode node) {
+        return List.of("none", "off").contains(word(node));
     }
 
     private static DeclaredHistory history(HoconNode node) {
         if (!node.isBlock()) {
             return new DeclaredHistory(
-                    List.of("none", "off").contains(word(node)) ? Duration.ZERO : period(node), Optional.empty());
+                    isNone(node) ? Duration.ZERO : period(node), Optional.empty());
         }
         Map<String, HoconNode> fields = node.fields(List.of(KEEP, MAX_BYTES));
         HoconNode keep = Optional.ofNullable(fields.get(KEEP))

@@ -2,7 +2,6 @@ package flare.admin.declare;
 
 import flare.model.BucketInfo.Document;
 import flare.model.BucketName;
-import flare.model.Quota;
 import flare.model.user.AccessCredentials;
 import flare.model.user.GroupName;
 import flare.model.user.KeyOptions;
@@ -83,7 +82,7 @@ record Declaration(
             BucketName name,
             Map<BucketSetting, Optional<String>> settings,
             Optional<Boolean> publicRead,
-            Optional<Quota> quota,
+            Optional<DeclaredQuota> quota,
             Optional<DeclaredHistory> history) {
 
         /** Returns the setting's document, or empty if the declaration removes the setting or does not name it. */
