@@ -109,6 +109,20 @@ class TargetCommandTest {
                 .contains("removed these options: conditional-writes.");
     }
 
+    @Test
+    void replacingKeepsTheAllowedBucketsAndTheCertificateAuthorityOfTheSameServer() {
+        run(0, "add kept --webhook https://a.invalid --bucket photos --ca-file src/test/resources/tls/nodes-ca.crt");
+
+        assertThat(run(0, "add kept --replace --webhook https://a.invalid/other"))
+                .containsPattern("allows +photos")
+                .containsPattern("ca +\\(set\\)");
+        assertThat(run(0, "add kept --replace --webhook https://b.invalid"))
+                .containsPattern("allows +photos")
+                .contains("removed these options: ca.");
+        assertThat(run(0, "add kept --replace --webhook https://b.invalid --bucket *")).contains("all buckets");
+        run(0, "remove kept");
+    }
+
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             2 | add x | Missing address

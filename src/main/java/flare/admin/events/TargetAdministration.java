@@ -75,9 +75,13 @@ public final class TargetAdministration {
         });
     }
 
-    /** Adds or replaces a target. Nothing of a replaced target is kept. */
+    /** Adds or replaces a target. {@link TargetDefinition#replace} describes what is kept. */
     public CompletionStage<TargetStatus> replace(TargetName name, TargetRequest request) {
-        return store(UserAdministration.validated(() -> parse(request, "").toTarget(name)), true);
+        TargetDefinition definition = UserAdministration.validated(() -> parse(request, ""));
+        return reader.read(new ChangeQuery.GetTarget(name))
+                .thenApply(stored -> UserAdministration.validated(
+                        () -> stored.map(definition::replace).orElseGet(() -> definition.toTarget(name))))
+                .thenCompose(target -> store(target, true));
     }
 
     /**

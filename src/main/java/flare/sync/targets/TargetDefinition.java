@@ -49,7 +49,30 @@ public record TargetDefinition(
     public Target toTarget(TargetName name) {
         TargetOptions parsed = new TargetOptions(kind).with(OptionParser.parse(kind, options));
         OptionRules.check(parsed);
-        return build(name, parsed, kind.isObjectStore() ? Set.of() : Set.of(Target.ALL_BUCKETS), Set.of());
+        return build(name, parsed, defaultBuckets(), Set.of());
+    }
+
+    /**
+     * Returns the target that replaces a stored one. Unless this definition names them, it keeps the allowed buckets, and
+     * the certificate authority of an unchanged server, because their defaults allow more.
+     */
+    public Target replace(Target stored) {
+        TargetOptions before = TargetOptions.of(stored);
+        Map<TargetOption, String> named = OptionParser.parse(kind, options);
+        TargetOptions after = new TargetOptions(kind).with(named);
+        OptionRules.check(after);
+        if (before.has(TargetOption.CA)
+                && !named.containsKey(TargetOption.CA)
+                && after.usesTls()
+                && after.url().authority().equals(before.url().authority())) {
+            after = after.with(Map.of(TargetOption.CA, before.get(TargetOption.CA)));
+        }
+        boolean keepsBuckets = !kind.isObjectStore() && !stored.kind().isObjectStore();
+        return build(stored.name(), after, keepsBuckets ? stored.buckets() : defaultBuckets(), Set.of());
+    }
+
+    private Set<String> defaultBuckets() {
+        return kind.isObjectStore() ? Set.of() : Set.of(Target.ALL_BUCKETS);
     }
 
     /** Changes only the parts that this definition contains. A stored secret is never kept for a new address. */
