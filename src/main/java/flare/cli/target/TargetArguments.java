@@ -6,7 +6,6 @@ import flare.sync.targets.TargetOption;
 import flare.util.io.IoReason;
 import flare.util.io.SecretFile;
 import java.io.IOException;
-import java.nio.charset.CharacterCodingException;
 import java.nio.file.Path;
 import java.util.EnumSet;
 import java.util.LinkedHashMap;
@@ -161,7 +160,7 @@ final class TargetArguments {
             }
             return text;
         } catch (IOException e) {
-            if (flag.equals("--ca-file") && e.getCause() instanceof CharacterCodingException) {
+            if (flag.equals("--ca-file") && e.getCause() instanceof IllegalArgumentException) {
                 throw usageError(
                         "The file of --ca-file is not in PEM format. Convert a DER file with 'openssl x509 -inform der -in FILE -out ca.pem'.");
             }
