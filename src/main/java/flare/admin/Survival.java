@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -20,8 +21,9 @@ import java.util.stream.Stream;
  *
  * @param nodes all data nodes, including empty and unavailable ones. Their volumes show which hosts share a machine.
  * @param peers the members of the Raft group, or an empty list if they are unknown
+ * @param devices the device of each volume. A volume without an entry counts as a disk of its own.
  */
-record Survival(Records records, List<Node> nodes, List<Peer> peers) {
+record Survival(Records records, List<Node> nodes, List<Peer> peers, Map<String, String> devices) {
 
     /**
      * The facts about the stored data. They follow the recorded locations, including those on unavailable nodes.
@@ -64,6 +66,23 @@ record Survival(Records records, List<Node> nodes, List<Peer> peers) {
     Survival {
         nodes = List.copyOf(nodes);
         peers = List.copyOf(peers);
+        devices = Map.copyOf(devices);
+    }
+
+    Survival(Records records, List<Node> nodes, List<Peer> peers) {
+        this(records, nodes, peers, Map.of());
+    }
+
+    /** Returns a copy in which volumes on the same device count as one disk. */
+    Survival withDevices(UnaryOperator<String> deviceOfVolume) {
+        return new Survival(
+                records,
+                nodes,
+                peers,
+                Stream.<Member>concat(nodes.stream(), peers.stream())
+                        .map(Member::volume)
+                        .distinct()
+                        .collect(Collectors.toMap(volume -> volume, deviceOfVolume)));
     }
 
     /** Returns the tolerance of the whole store. */
@@ -110,13 +129,13 @@ record Survival(Records records, List<Node> nodes, List<Peer> peers) {
                 .toList();
         Records complete =
                 new Records(records.fullTolerance(), records.fullTolerance(), false, records.zonesConfirmed());
-        return new Survival(complete, repairedNodes, repairedPeers).overall().max(overall());
+        return new Survival(complete, repairedNodes, repairedPeers, devices).overall().max(overall());
     }
 
     /** Returns true if only the result of the zone check is missing for the store to survive the loss of a machine. */
     boolean awaitsZoneCheck() {
         Records confirmed = new Records(records.tolerance(), records.fullTolerance(), records.shardsMissing(), true);
-        return new Survival(confirmed, nodes, peers).overall().machines()
+        return new Survival(confirmed, nodes, peers, devices).overall().machines()
                 > overall().machines();
     }
 
@@ -210,7 +229,11 @@ record Survival(Records records, List<Node> nodes, List<Peer> peers) {
                 .filter(member -> member.volume().isEmpty())
                 .map(machines)
                 .collect(Collectors.toSet());
-        return member -> unknown.contains(machines.apply(member)) ? machines.apply(member) : member.volume();
+        return member -> unknown.contains(machines.apply(member)) ? machines.apply(member) : device(member);
+    }
+
+    private String device(Member member) {
+        return devices.getOrDefault(member.volume(), member.volume());
     }
 
     /** Hosts that report the same boot id are one machine, such as containers or several addresses of one server. */

@@ -8,6 +8,7 @@ import flare.metadata.RaftPeerView;
 import flare.metadata.WorkerCursor;
 import flare.model.Machine;
 import flare.model.layout.Coding;
+import flare.util.io.BlockDevices;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -39,6 +40,7 @@ final class SurvivalReader {
     private record PeerList(List<Survival.Peer> peers, long nanoTime) {}
 
     private final MetadataReader reader;
+    private final BlockDevices devices = BlockDevices.ofThisMachine();
     private CompletableFuture<List<Survival.Peer>> peerRequest = CompletableFuture.completedFuture(List.of());
     private volatile PeerList lastPeers = new PeerList(List.of(), System.nanoTime());
 
@@ -53,7 +55,7 @@ final class SurvivalReader {
         CompletableFuture<List<Survival.Peer>> peers = peers();
         CompletableFuture<Survival.Records> records = records(cluster, stripes);
         return CompletableFuture.allOf(nodes, peers, records)
-                .thenApply(done -> new Survival(records.join(), nodes(nodes.join()), peers.join()));
+                .thenApply(done -> new Survival(records.join(), nodes(nodes.join()), peers.join()).withDevices(devices::diskOf));
     }
 
     private CompletableFuture<Survival.Records> records(

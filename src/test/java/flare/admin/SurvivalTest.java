@@ -220,6 +220,17 @@ class SurvivalTest {
     }
 
     @Test
+    void volumesOnOneDeviceCountAsOneDisk() {
+        Survival separate = new Survival(COMPLETE, SurvivalReader.nodes(nodes(4)), voters(0, 1, 2));
+        Survival partitioned = separate.withDevices(volume -> volume.equals(volume(1)) ? volume(0) : volume);
+
+        assertThat(separate.overall().disks()).isOne();
+        assertThat(partitioned.overall().disks()).isZero();
+        assertThat(partitioned.normal()).isEqualTo(partitioned.overall());
+        assertThat(SurvivalSummary.toJson(partitioned, List.of()).summary()).contains("nodes 1, 2 share one disk");
+    }
+
+    @Test
     void namesTheDiskOrMachineWhoseLossNeedsTheOperator() {
         Peer listener = new Peer(host(0), "/mnt/disk2/meta", "boot0/1", false, true);
 

@@ -29,7 +29,7 @@ public final class Volume {
         }
     }
 
-    private static Optional<String> boot() {
+    static Optional<String> boot() {
         try {
             return Optional.of(Files.readString(BOOT).strip());
         } catch (IOException notLinux) {
