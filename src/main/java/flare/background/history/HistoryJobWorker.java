@@ -2,24 +2,27 @@ package flare.background.history;
 
 import flare.background.repair.ReadabilityCheck;
 import flare.background.worker.BlockingMetadata;
-import flare.background.worker.Worker;
 import flare.background.worker.Worker.Stats;
 import flare.background.worker.Worker.Step;
+import flare.background.worker.Worker;
 import flare.metadata.HistoryCommand;
 import flare.metadata.HistoryQuery;
 import flare.model.BucketId;
 import flare.model.Fault;
 import flare.model.FlareException;
+import flare.model.NodeId;
 import flare.model.history.BucketHistory;
 import flare.model.history.HistoryJob;
 import flare.model.history.RestoreTotals;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.Set;
 import java.util.function.LongSupplier;
 
 /** Continues the running restores, forks and purges in turn, one command at a time, so that client writes fit in between. */
@@ -44,8 +47,11 @@ public final class HistoryJobWorker implements Worker {
     /** The number of changes that each job's bucket had before the job's last step, without the job's own. */
     private final Map<Long, Long> changesByJob = new HashMap<>();
 
-    /** The start of each job's current or failed wait for data nodes. */
+    /** The start of each job's current wait for data nodes. */
     private final Map<Long, Long> waitingSinceNanos = new HashMap<>();
+
+    /** The nodes for which each job has waited in vain, and that have not responded since. */
+    private final Map<Long, Set<NodeId>> timedOutNodes = new HashMap<>();
 
     private long listedNanos;
     private int batchSize = MIN_BATCH_SIZE;
@@ -76,6 +82,7 @@ public final class HistoryJobWorker implements Worker {
                             .map(each -> each.job().orElseThrow().id())
                             .toList());
             waitingSinceNanos.keySet().retainAll(changesByJob.keySet());
+            timedOutNodes.keySet().retainAll(changesByJob.keySet());
             listedNanos = nanoTime.getAsLong();
         }
         BucketHistory history = running.poll();
@@ -120,17 +127,25 @@ public final class HistoryJobWorker implements Worker {
         }
         HistoryQuery.PreviewPage page = metadata.readLocal(new HistoryQuery.PreviewStep(bucket, limit));
         ReadabilityCheck.Result checked = readability.check(page.data());
-        long now = nanoTime.getAsLong();
-        // A job that has given up on a node does not wait again, because each of its pages could take that long.
-        if (now - waitingSinceNanos.getOrDefault(job.id(), now) < NODE_TIMEOUT.toNanos()) {
-            if (!checked.isCertain()) {
-                waitingSinceNanos.putIfAbsent(job.id(), now);
-                return Optional.empty();
-            }
-            waitingSinceNanos.remove(job.id());
+        if (mustWait(job, checked)) {
+            return Optional.empty();
         }
         return Optional.of(new HistoryCommand.ContinueCopy(
                 bucket, job.id(), limit, page.next().orElse(new byte[0]), List.copyOf(checked.unreadableVersions())));
+    }
+
+    /** A job does not wait twice for a node that stays silent, because each of its pages could take that long. */
+    private boolean mustWait(HistoryJob job, ReadabilityCheck.Result checked) {
+        Set<NodeId> timedOut = timedOutNodes.computeIfAbsent(job.id(), id -> new HashSet<>());
+        timedOut.removeAll(checked.responded());
+        long now = nanoTime.getAsLong();
+        if (!timedOut.containsAll(checked.awaited())
+                && now - waitingSinceNanos.computeIfAbsent(job.id(), id -> now) < NODE_TIMEOUT.toNanos()) {
+            return true;
+        }
+        timedOut.addAll(checked.awaited());
+        waitingSinceNanos.remove(job.id());
+        return false;
     }
 
     private boolean submit(HistoryCommand<Boolean> command) {

@@ -1,7 +1,7 @@
 package flare.background.repair;
 
-import flare.background.repair.copies.CopyVerifier;
 import flare.background.repair.copies.CopyVerifier.Verdict;
+import flare.background.repair.copies.CopyVerifier;
 import flare.background.worker.BlockingMetadata;
 import flare.data.DataNodes;
 import flare.data.health.NodeMap;
@@ -21,6 +21,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.apache.pekko.stream.Materializer;
@@ -38,8 +39,11 @@ public final class ReadabilityCheck {
         Map<ChunkId, Map<NodeId, Verdict>> run(List<ChunkRecord> chunks);
     }
 
-    /** @param isCertain false if a node that has not responded, and is not marked as lost, could change the result */
-    public record Result(Set<Long> unreadableVersions, boolean isCertain) {}
+    /**
+     * @param awaited the nodes that have not responded, are not marked as lost, and could change the result
+     * @param responded the nodes that have checked every copy that they were asked for
+     */
+    public record Result(Set<Long> unreadableVersions, Set<NodeId> awaited, Set<NodeId> responded) {}
 
     /** A replicated chunk or a stripe. It is readable with its {@code needed} chunks, or with {@code enough} of all chunks. */
     private record Unit(long version, List<ChunkRecord> needed, List<ChunkRecord> all, int enough) {
@@ -77,13 +81,16 @@ public final class ReadabilityCheck {
             object.ranges().forEach(range -> run.add(object.version(), range));
         }
         run.flush();
-        return new Result(run.unreadable, run.isCertain);
+        run.responded.removeAll(run.silent);
+        return new Result(run.unreadable, run.awaited, run.responded);
     }
 
     private final class Run {
         private final List<Unit> units = new ArrayList<>();
         private final Set<Long> unreadable = new HashSet<>();
-        private boolean isCertain = true;
+        private final Set<NodeId> awaited = new HashSet<>();
+        private final Set<NodeId> responded = new HashSet<>();
+        private final Set<NodeId> silent = new HashSet<>();
 
         void add(long version, BlobRange range) {
             long offset = 0;
@@ -131,20 +138,29 @@ public final class ReadabilityCheck {
                     .filter(usage -> usage.node().state() == NodeState.LOST)
                     .map(usage -> usage.node().id())
                     .collect(Collectors.toSet());
+            Function<ChunkRecord, List<NodeId>> unchecked = chunk -> verdicts.getOrDefault(chunk.id(), Map.of()).entrySet().stream()
+                    .filter(copy -> !copy.getValue().isKnown() && !lostNodes.contains(copy.getKey()))
+                    .map(Map.Entry::getKey)
+                    .toList();
             for (Unit unit : units) {
                 unreadable.add(unit.version());
-                isCertain &= !unit.isReadable(chunk -> verdicts.getOrDefault(chunk.id(), Map.of()).entrySet().stream()
-                        .anyMatch(copy -> copy.getValue() == Verdict.GOOD
-                                || !(copy.getValue().isKnown() || lostNodes.contains(copy.getKey()))));
+                if (unit.isReadable(chunk -> hasGoodCopy(verdicts, chunk) || !unchecked.apply(chunk).isEmpty())) {
+                    unit.all().stream().map(unchecked).forEach(awaited::addAll);
+                }
             }
             units.clear();
         }
 
         private Map<ChunkId, Map<NodeId, Verdict>> removeReadable(List<ChunkRecord> chunks) {
             var verdicts = probe.run(chunks.stream().distinct().toList());
-            units.removeIf(unit -> unit.isReadable(
-                    chunk -> verdicts.getOrDefault(chunk.id(), Map.of()).containsValue(Verdict.GOOD)));
+            verdicts.values()
+                    .forEach(copies -> copies.forEach((node, verdict) -> (verdict.isKnown() ? responded : silent).add(node)));
+            units.removeIf(unit -> unit.isReadable(chunk -> hasGoodCopy(verdicts, chunk)));
             return verdicts;
         }
+    }
+
+    private static boolean hasGoodCopy(Map<ChunkId, Map<NodeId, Verdict>> verdicts, ChunkRecord chunk) {
+        return verdicts.getOrDefault(chunk.id(), Map.of()).containsValue(Verdict.GOOD);
     }
 }

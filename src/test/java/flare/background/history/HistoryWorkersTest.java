@@ -144,6 +144,28 @@ class HistoryWorkersTest {
     }
 
     @Test
+    void restoreWaitsAgainForADataNodeThatHasReturnedAfterATimeout() {
+        startRestoreOfBlobs(400);
+        Worker worker = new HistoryJobWorker(metadata, readability(), () -> nanos);
+        verdict = Verdict.NO_RESPONSE;
+        worker.step();
+        nanos += Duration.ofMinutes(1).toNanos();
+        worker.step();
+        long first = history().job().orElseThrow().totals().rejected();
+        worker.step();
+        long second = history().job().orElseThrow().totals().rejected();
+        assertThat(second).as("no second wait for a node that is still silent").isGreaterThan(first);
+
+        verdict = Verdict.GOOD;
+        worker.step();
+        verdict = Verdict.NO_RESPONSE;
+        worker.step();
+
+        assertThat(history().job().orElseThrow().totals().rejected()).isEqualTo(second);
+        assertThat(worker.stats().alarm()).get().asString().contains("waiting for data nodes");
+    }
+
+    @Test
     void restoreThatNeedsTheBucketsRulesIsRefusedBelowTheirFeatureLevel(@TempDir Path directory) throws IOException {
         stored.close();
         stored = new StoredMetadata(directory);

@@ -19,8 +19,10 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class ReadabilityCheckTest {
-    private static final ReadabilityCheck.Result READABLE = new ReadabilityCheck.Result(Set.of(), true);
-    private static final ReadabilityCheck.Result LOST = new ReadabilityCheck.Result(Set.of(7L), true);
+    private record Outcome(Set<Long> unreadableVersions, Set<NodeId> awaited) {}
+
+    private static final Outcome READABLE = new Outcome(Set.of(), Set.of());
+    private static final Outcome LOST = new Outcome(Set.of(7L), Set.of());
 
     private final World world = new World(3, 2);
     private final Set<NodeId> down = new HashSet<>();
@@ -61,7 +63,7 @@ class ReadabilityCheckTest {
         assertThat(check(blob, 0, 1)).isEqualTo(READABLE);
 
         world.node(2).copies.clear();
-        assertThat(check(blob, 0, 1)).isEqualTo(new ReadabilityCheck.Result(Set.of(7L), false));
+        assertThat(check(blob, 0, 1)).isEqualTo(new Outcome(Set.of(7L), down));
     }
 
     @Test
@@ -69,19 +71,21 @@ class ReadabilityCheckTest {
         assertThat(check(new BlobId(0, 7), 0, 1)).isEqualTo(LOST);
     }
 
-    private ReadabilityCheck.Result check(BlobId blob, long fromChunk, long toChunk) {
+    private Outcome check(BlobId blob, long fromChunk, long toChunk) {
         return check(List.of(new BlobRange(blob, fromChunk * World.CHUNK_BYTES, toChunk * World.CHUNK_BYTES)));
     }
 
-    private ReadabilityCheck.Result check(List<BlobRange> ranges) {
+    private Outcome check(List<BlobRange> ranges) {
         Duration timeout = Duration.ofMinutes(1);
         CopyVerifier verifier = new CopyVerifier(world.dataNodes(), node -> !down.contains(node), 1, timeout);
-        return new ReadabilityCheck(new BlockingMetadata(world.metadata, timeout), chunks -> {
+        ReadabilityCheck.Result result = new ReadabilityCheck(new BlockingMetadata(world.metadata, timeout), chunks -> {
                     Map<ChunkId, Map<NodeId, Verdict>> verdicts = verifier.verify(chunks);
                     probedCopies +=
                             verdicts.values().stream().mapToInt(Map::size).sum();
                     return verdicts;
                 })
                 .check(List.of(new EarlierData("a", 7, ranges)));
+        assertThat(result.responded()).noneMatch(down::contains);
+        return new Outcome(result.unreadableVersions(), result.awaited());
     }
 }
