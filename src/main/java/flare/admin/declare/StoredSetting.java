@@ -40,6 +40,7 @@ public record StoredSetting(BucketSetting setting, String document) {
                 hasRetention(wanted)
                         && (retentionDays(wanted) < retentionDays(document)
                                 || (isCompliance(document) && !isCompliance(wanted)));
+            case VERSIONING -> isEnabled(document) && !isEnabled(wanted);
             case CHANGES -> feedRetention(wanted).compareTo(feedRetention(document)) < 0;
             case PUBLIC_ACCESS_BLOCK ->
                 !BucketSetting.publicAccessRestrictions(wanted)
@@ -54,6 +55,10 @@ public record StoredSetting(BucketSetting setting, String document) {
         return blocksCustomerKeys(document) || blocksCustomerKeys(wanted)
                 ? BucketEncryption.withCustomerKeysBlocked(merged)
                 : merged;
+    }
+
+    private static boolean isEnabled(String versioning) {
+        return elements(versioning, "Status").contains("Enabled");
     }
 
     private static boolean isKms(String encryption) {

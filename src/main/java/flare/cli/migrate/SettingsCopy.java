@@ -19,6 +19,7 @@ import java.util.Optional;
 final class SettingsCopy {
 
     private static final Map<Setting, BucketSetting> PROTECTIONS = Map.of(
+            Setting.VERSIONING, BucketSetting.VERSIONING,
             Setting.OBJECT_LOCK, BucketSetting.OBJECT_LOCK,
             Setting.ENCRYPTION, BucketSetting.ENCRYPTION,
             Setting.PUBLIC_ACCESS_BLOCK, BucketSetting.PUBLIC_ACCESS_BLOCK);

@@ -226,6 +226,19 @@ class ImportQuirksTest {
         assertThat(report).contains("protects more");
     }
 
+    @Test
+    void doesNotSuspendTheVersioningOfTheDestination() {
+        source.settings.put("versioning", Response.ok(BucketSetting.VERSIONING.document("off")));
+        run(0);
+        assertThat(get("?versioning")).contains("Suspended");
+        flare.send("PUT", "/" + bucket + "?versioning", BucketSetting.VERSIONING.document("on"));
+
+        String report = run(0, "--final");
+
+        assertThat(get("?versioning")).contains("Enabled");
+        assertThat(report).contains("protects more");
+    }
+
     @ParameterizedTest
     @CsvSource({"lifecycle", "object-lock"})
     void retriesASettingAfterAnErrorWithStatus200(String setting) {
