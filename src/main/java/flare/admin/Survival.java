@@ -129,7 +129,9 @@ record Survival(Records records, List<Node> nodes, List<Peer> peers, Map<String,
                 .toList();
         Records complete =
                 new Records(records.fullTolerance(), records.fullTolerance(), false, records.zonesConfirmed());
-        return new Survival(complete, repairedNodes, repairedPeers, devices).overall().max(overall());
+        return new Survival(complete, repairedNodes, repairedPeers, devices)
+                .overall()
+                .max(overall());
     }
 
     /** Returns true if only the result of the zone check is missing for the store to survive the loss of a machine. */

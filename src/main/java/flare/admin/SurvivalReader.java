@@ -55,7 +55,8 @@ final class SurvivalReader {
         CompletableFuture<List<Survival.Peer>> peers = peers();
         CompletableFuture<Survival.Records> records = records(cluster, stripes);
         return CompletableFuture.allOf(nodes, peers, records)
-                .thenApply(done -> new Survival(records.join(), nodes(nodes.join()), peers.join()).withDevices(devices::diskOf));
+                .thenApply(done ->
+                        new Survival(records.join(), nodes(nodes.join()), peers.join()).withDevices(devices::diskOf));
     }
 
     private CompletableFuture<Survival.Records> records(

@@ -12,12 +12,18 @@ import java.util.List;
  * @param missingFiles the key files elsewhere that the server has used, but in which no key was found
  * @param problems a message for each directory or file that could not be read
  */
-public record ExportedKeys(String keyFile, List<String> fingerprints, List<String> incomplete, List<Path> missingFiles, List<String> problems) {
+public record ExportedKeys(
+        String keyFile,
+        List<String> fingerprints,
+        List<String> incomplete,
+        List<Path> missingFiles,
+        List<String> problems) {
 
     /** Reads key files and shares without changing them. */
     public static ExportedKeys read(List<Path> directories) {
         KeyExport found = KeyExport.of(directories);
-        return new ExportedKeys(found.keyFile(), found.fingerprints(), found.incomplete(), found.missingFiles(), found.problems());
+        return new ExportedKeys(
+                found.keyFile(), found.fingerprints(), found.incomplete(), found.missingFiles(), found.problems());
     }
 
     /** Omits the keys. */

@@ -119,7 +119,8 @@ class TargetCommandTest {
         assertThat(run(0, "add kept --replace --webhook https://b.invalid"))
                 .containsPattern("allows +photos")
                 .contains("removed these options: ca.");
-        assertThat(run(0, "add kept --replace --webhook https://b.invalid --bucket *")).contains("all buckets");
+        assertThat(run(0, "add kept --replace --webhook https://b.invalid --bucket *"))
+                .contains("all buckets");
         run(0, "remove kept");
     }
 

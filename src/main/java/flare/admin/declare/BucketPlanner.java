@@ -5,8 +5,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import flare.auth.policy.BucketAccess;
 import flare.auth.policy.Policy;
 import flare.metadata.FeatureLevel;
-import flare.model.BucketInfo.DocumentKind;
 import flare.model.BucketInfo;
+import flare.model.BucketInfo.DocumentKind;
 import flare.model.BucketName;
 import flare.model.ByteSize;
 import flare.model.Quota;
@@ -40,8 +40,8 @@ final class BucketPlanner {
             List.of(BucketSetting.CHANGES, BucketSetting.REPLICATION, BucketSetting.NOTIFICATIONS);
 
     /** The retentions that a declaration cannot weaken, with their names for warnings. */
-    private static final Map<BucketSetting, String> RETENTIONS = new EnumMap<>(Map.of(
-            BucketSetting.OBJECT_LOCK, "default retention", BucketSetting.CHANGES, "change feed retention"));
+    private static final Map<BucketSetting, String> RETENTIONS = new EnumMap<>(
+            Map.of(BucketSetting.OBJECT_LOCK, "default retention", BucketSetting.CHANGES, "change feed retention"));
 
     private final Declaration.Bucket wanted;
     private final BucketName name;

@@ -165,8 +165,7 @@ record BucketReader(Values values) {
 
     private static DeclaredHistory history(HoconNode node) {
         if (!node.isBlock()) {
-            return new DeclaredHistory(
-                    isNone(node) ? Duration.ZERO : period(node), Optional.empty());
+            return new DeclaredHistory(isNone(node) ? Duration.ZERO : period(node), Optional.empty());
         }
         Map<String, HoconNode> fields = node.fields(List.of(KEEP, MAX_BYTES));
         HoconNode keep = Optional.ofNullable(fields.get(KEEP))

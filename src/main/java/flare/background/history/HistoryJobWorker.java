@@ -2,9 +2,9 @@ package flare.background.history;
 
 import flare.background.repair.ReadabilityCheck;
 import flare.background.worker.BlockingMetadata;
+import flare.background.worker.Worker;
 import flare.background.worker.Worker.Stats;
 import flare.background.worker.Worker.Step;
-import flare.background.worker.Worker;
 import flare.metadata.HistoryCommand;
 import flare.metadata.HistoryQuery;
 import flare.model.BucketId;

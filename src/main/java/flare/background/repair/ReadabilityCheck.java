@@ -1,7 +1,7 @@
 package flare.background.repair;
 
-import flare.background.repair.copies.CopyVerifier.Verdict;
 import flare.background.repair.copies.CopyVerifier;
+import flare.background.repair.copies.CopyVerifier.Verdict;
 import flare.background.worker.BlockingMetadata;
 import flare.data.DataNodes;
 import flare.data.health.NodeMap;
@@ -138,13 +138,15 @@ public final class ReadabilityCheck {
                     .filter(usage -> usage.node().state() == NodeState.LOST)
                     .map(usage -> usage.node().id())
                     .collect(Collectors.toSet());
-            Function<ChunkRecord, List<NodeId>> unchecked = chunk -> verdicts.getOrDefault(chunk.id(), Map.of()).entrySet().stream()
-                    .filter(copy -> !copy.getValue().isKnown() && !lostNodes.contains(copy.getKey()))
-                    .map(Map.Entry::getKey)
-                    .toList();
+            Function<ChunkRecord, List<NodeId>> unchecked =
+                    chunk -> verdicts.getOrDefault(chunk.id(), Map.of()).entrySet().stream()
+                            .filter(copy -> !copy.getValue().isKnown() && !lostNodes.contains(copy.getKey()))
+                            .map(Map.Entry::getKey)
+                            .toList();
             for (Unit unit : units) {
                 unreadable.add(unit.version());
-                if (unit.isReadable(chunk -> hasGoodCopy(verdicts, chunk) || !unchecked.apply(chunk).isEmpty())) {
+                if (unit.isReadable(chunk ->
+                        hasGoodCopy(verdicts, chunk) || !unchecked.apply(chunk).isEmpty())) {
                     unit.all().stream().map(unchecked).forEach(awaited::addAll);
                 }
             }
@@ -154,7 +156,8 @@ public final class ReadabilityCheck {
         private Map<ChunkId, Map<NodeId, Verdict>> removeReadable(List<ChunkRecord> chunks) {
             var verdicts = probe.run(chunks.stream().distinct().toList());
             verdicts.values()
-                    .forEach(copies -> copies.forEach((node, verdict) -> (verdict.isKnown() ? responded : silent).add(node)));
+                    .forEach(copies ->
+                            copies.forEach((node, verdict) -> (verdict.isKnown() ? responded : silent).add(node)));
             units.removeIf(unit -> unit.isReadable(chunk -> hasGoodCopy(verdicts, chunk)));
             return verdicts;
         }

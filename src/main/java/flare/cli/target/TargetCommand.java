@@ -56,7 +56,8 @@ public final class TargetCommand extends CommandGroup {
             @Mixin AdminConnection server,
             @Option(
                             names = "--replace",
-                            description = "Replace an existing target. Only its allowed buckets, and the certificate authority of an unchanged server, are kept.")
+                            description =
+                                    "Replace an existing target. Only its allowed buckets, and the certificate authority of an unchanged server, are kept.")
                     boolean replace,
             @Mixin TargetArguments arguments) {
         String path = path(arguments.name());

@@ -48,7 +48,10 @@ public final class KeyExport {
         shares.addAll(KeyShare.parse(contentOf(directory.resolve(EncryptionSettings.SHARE_FILE))));
         Path marker = directory.resolve(EncryptionSettings.MARKER_FILE);
         try {
-            new String(contentOf(marker), StandardCharsets.UTF_8).lines().map(Path::of).forEach(locations::add);
+            new String(contentOf(marker), StandardCharsets.UTF_8)
+                    .lines()
+                    .map(Path::of)
+                    .forEach(locations::add);
         } catch (InvalidPathException e) {
             problems.add(marker + " does not contain a valid path.");
         }
@@ -85,7 +88,8 @@ public final class KeyExport {
     }
 
     private boolean hasDamagedFingerprint(KeyShare share) {
-        return keys.values().stream().anyMatch(key -> KeyShare.of(key, share.number()).value().equals(share.value()));
+        return keys.values().stream()
+                .anyMatch(key -> KeyShare.of(key, share.number()).value().equals(share.value()));
     }
 
     /** Returns the key files outside the directories that the server has used, but in which no key was found. */

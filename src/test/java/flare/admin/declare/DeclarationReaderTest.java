@@ -62,7 +62,8 @@ class DeclarationReaderTest {
                     .filteredOn(bucket -> bucket.name().value().equals("backups"))
                     .singleElement()
                     .satisfies(bucket -> {
-                        assertThat(bucket.quota().map(DeclaredQuota::limits)).contains(new Quota(Optional.of(50L << 30), Optional.empty()));
+                        assertThat(bucket.quota().map(DeclaredQuota::limits))
+                                .contains(new Quota(Optional.of(50L << 30), Optional.empty()));
                         assertThat(bucket.document(BucketSetting.OBJECT_LOCK).orElseThrow())
                                 .contains("<Mode>GOVERNANCE</Mode><Days>30</Days>");
                     });

@@ -107,6 +107,7 @@ class ExportKeyCommandTest {
         return FlareCommand.create()
                 .setOut(new PrintWriter(out, true))
                 .setErr(new PrintWriter(err, true))
-                .execute(Stream.concat(Stream.of("encryption", "export-key"), Stream.of(arguments)).toArray(String[]::new));
+                .execute(Stream.concat(Stream.of("encryption", "export-key"), Stream.of(arguments))
+                        .toArray(String[]::new));
     }
 }
