@@ -22,6 +22,7 @@ import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.thirdparty.io.grpc.netty.NettyServerBuilder;
+import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContext;
 
 /** The transport between Raft peers: plain TCP or mutual TLS. */
 public final class RaftTransport {
@@ -77,7 +78,13 @@ public final class RaftTransport {
      * @param trust used by both client and server; responsible for any host name verification
      */
     public static RaftTransport secured(X509ExtendedKeyManager keys, X509ExtendedTrustManager trust) {
-        return new RaftTransport(Optional.of(new GrpcTlsConfig(keys, trust, true)));
+        return new RaftTransport(Optional.of(GrpcTlsConfig.newBuilder()
+                .setKeyManager(keys)
+                .setTrustManager(trust)
+                .setMutualTls(true)
+                // Falls back to the JDK. By default, Ratis fails if BoringSSL does not load, as with a noexec /tmp.
+                .setSslProvider(SslContext.defaultServerProvider())
+                .build()));
     }
 
     /** Returns a transport that prefers the given addresses, by peer id, to those in the Raft configuration. */
