@@ -124,7 +124,7 @@ public final class Node implements AutoCloseable {
         tokens.start(system, shutdown);
         AdminServer admin = new AdminServer(system, settings, metrics, audit, tokens);
         shutdown.add("admin port", admin::close);
-        NodesTls tls = NodesTls.start(system, settings, secret.secret(), metrics, shutdown);
+        NodesTls tls = NodesTls.start(system, settings, launch, secret.secret(), metrics, shutdown);
         ClusterIdentity cluster = new ClusterIdentity();
         DataNodeClients clients = new DataNodeClients(
                 system,

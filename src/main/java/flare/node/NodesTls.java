@@ -14,17 +14,27 @@ import org.apache.pekko.actor.Cancellable;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 
-/** The optional certificate for TLS between nodes. It follows changes of its files or of the cluster secret. */
-record NodesTls(Optional<NodeCertificate> certificate) {
+/**
+ * The certificates for the ports between nodes.
+ *
+ * @param certificate the certificate for TLS between nodes, which follows changes of its files or of the cluster secret
+ * @param raftCertificate the same certificate. Without one, a single server with root credentials uses an ephemeral
+ *     certificate to keep other local accounts out, because Raft has no other authentication (decision 0097)
+ */
+record NodesTls(Optional<NodeCertificate> certificate, Optional<NodeCertificate> raftCertificate) {
 
     static NodesTls start(
-            ActorSystem<?> system, Settings settings, ClusterSecret secret, Metrics metrics, ShutdownStack shutdown) {
+            ActorSystem<?> system,
+            Settings settings,
+            Launch launch,
+            ClusterSecret secret,
+            Metrics metrics,
+            ShutdownStack shutdown) {
         NodeTlsSettings set = settings.nodesTls();
-        NodesTls tls = new NodesTls(
-                set.auto()
-                        ? Optional.of(NodeCertificate.derived(secret::authoritySeeds, Clock.systemUTC()))
-                        : load(set));
-        tls.certificate.ifPresent(used -> {
+        Optional<NodeCertificate> certificate = set.auto()
+                ? Optional.of(NodeCertificate.derived(secret::authoritySeeds, Clock.systemUTC()))
+                : load(set);
+        certificate.ifPresent(used -> {
             Cancellable checks = system.scheduler()
                     .scheduleWithFixedDelay(
                             set.reloadInterval(),
@@ -41,13 +51,22 @@ record NodesTls(Optional<NodeCertificate> certificate) {
                     "1 if the flare.nodes-tls files have changed but cannot be loaded",
                     () -> used.state().problem().isPresent() ? 1 : 0);
         });
-        return tls;
+        if (certificate.isEmpty() && launch.standalone() && isSingleServerWithCredentials(settings)) {
+            return new NodesTls(certificate, Optional.of(NodeCertificate.ephemeral(Clock.systemUTC())));
+        }
+        return new NodesTls(certificate, certificate);
     }
 
     RaftTransport raft() {
-        return certificate
+        return raftCertificate
                 .map(used -> RaftTransport.secured(used.keys(), used.trust()))
                 .orElseGet(RaftTransport::plain);
+    }
+
+    private static boolean isSingleServerWithCredentials(Settings settings) {
+        return settings.node().isApi()
+                && settings.raft().peers().isEmpty()
+                && settings.s3().hasCredentials();
     }
 
     private static Optional<NodeCertificate> load(NodeTlsSettings settings) {

@@ -1,17 +1,31 @@
 package flare.harness;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import flare.cli.FlareCommand;
+import flare.http.tls.NodeCertificate;
+import flare.metadata.files.RatisProperties;
+import flare.metadata.group.RaftTransport;
 import java.io.IOException;
+import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
+import javax.net.ssl.X509ExtendedTrustManager;
+import org.apache.ratis.client.RaftClientRpc;
+import org.apache.ratis.grpc.GrpcFactory;
+import org.apache.ratis.protocol.ClientId;
+import org.apache.ratis.protocol.GroupListRequest;
+import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.thirdparty.io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -27,10 +41,10 @@ class LocalAccountsTest {
     Path root;
 
     @Test
-    void theAdminApiNeedsTheGeneratedTokenButMonitoringDoesNot() throws Exception {
+    void allPortsOfAServerWithDisksAreClosedExceptForMonitoring() throws Exception {
         try (ServerProcess server = new ServerProcess("server", root.resolve("store"))
-                .withPortsForDisks(2)
-                .withDisks(2)
+                .withPortsForDisks(3)
+                .withDisks(3)
                 .set("flare.s3.root-access-key", "admin")
                 .set("flare.s3.root-secret-key", "password")
                 .start()
@@ -53,6 +67,20 @@ class LocalAccountsTest {
             assertThat(FlareCommand.create()
                             .execute("user", "list", "--admin", server.admin("").toString()))
                     .isZero();
+
+            assertInternalPortsAreClosed(server, 3);
+        }
+    }
+
+    @Test
+    void theInternalPortsOfOneDirectoryAreClosedEvenIfBoringSslDoesNotLoad() throws Exception {
+        try (ServerProcess server = new ServerProcess("server", root.resolve("store"))
+                .jvm("-Dorg.apache.ratis.thirdparty.io.netty.handler.ssl.noOpenSsl=true")
+                .set("flare.s3.root-access-key", "admin")
+                .set("flare.s3.root-secret-key", "password")
+                .start()
+                .awaitReady()) {
+            assertInternalPortsAreClosed(server, 1);
         }
     }
 
@@ -90,6 +118,49 @@ class LocalAccountsTest {
         }
         try (EmbeddedServer open = new EmbeddedServer(store, "")) {
             assertThat(open.objects.put("a", new byte[1])).isEqualTo(200);
+        }
+    }
+
+    /** Checks the ports of the server's Raft peers, and of as many data nodes. */
+    private static void assertInternalPortsAreClosed(ServerProcess server, int peers) throws IOException {
+        // The server itself gets these roles through the Raft ports.
+        assertThat(Admin.get(server, "/admin/raft").findValuesAsText("role"))
+                .hasSize(peers)
+                .doesNotContain("unreachable");
+        RaftTransport stranger = RaftTransport.secured(
+                NodeCertificate.derived(
+                                () -> List.of(new NodeCertificate.Seed("stranger", new byte[32])), Clock.systemUTC())
+                        .keys(),
+                (X509ExtendedTrustManager) InsecureTrustManagerFactory.INSTANCE.getTrustManagers()[0]);
+        for (int i = 0; i < peers; i++) {
+            URI dataNode = URI.create("http://127.0.0.1:" + (server.ports().data() + i));
+            assertThat(new ObjectClient(() -> dataNode)
+                            .send("GET", "/chunks?limit=1", EMPTY)
+                            .statusCode())
+                    .isEqualTo(401);
+            assertThat(new ObjectClient(() -> dataNode)
+                            .send("DELETE", "/trash", EMPTY)
+                            .statusCode())
+                    .isEqualTo(401);
+
+            int port = server.ports().raft() + i;
+            for (RaftTransport transport : List.of(RaftTransport.plain(), stranger)) {
+                assertThatThrownBy(() -> listRaftGroups(port, transport)).hasMessageContaining("UNAVAILABLE");
+            }
+        }
+        assertThat(server.log()).contains("accepts no Raft peers from other processes");
+    }
+
+    private static void listRaftGroups(int port, RaftTransport transport) throws IOException {
+        ClientId client = ClientId.randomId();
+        RaftPeer peer = RaftPeer.newBuilder()
+                .setId("any")
+                .setAddress("127.0.0.1:" + port)
+                .build();
+        try (RaftClientRpc rpc = new GrpcFactory(transport.parameters())
+                .newRaftClientRpc(client, RatisProperties.client(Duration.ofSeconds(30)))) {
+            rpc.addRaftPeers(List.of(peer));
+            rpc.sendRequest(new GroupListRequest(client, peer.getId(), RaftGroupId.randomId(), 0));
         }
     }
 

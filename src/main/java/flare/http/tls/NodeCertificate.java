@@ -57,6 +57,11 @@ public final class NodeCertificate implements PortTls {
         return new NodeCertificate(new NodeKeySource.FromSecret(seeds), clock);
     }
 
+    /** Creates a certificate that no other process trusts, and that trusts no other process. */
+    public static NodeCertificate ephemeral(Clock clock) {
+        return new NodeCertificate(new NodeKeySource.Ephemeral(), clock);
+    }
+
     /** Loads the configured certificate, if there is one. Throws {@link InvalidCertificateException}. */
     public static Optional<NodeCertificate> of(NodeTlsSettings settings, Clock clock) {
         return settings.ca().map(ca -> new NodeCertificate(new NodeKeySource.FromFiles(files(settings), clock), clock));

@@ -1,6 +1,7 @@
 package flare.http.tls;
 
 import java.nio.file.Path;
+import java.security.SecureRandom;
 import java.time.Clock;
 import java.util.List;
 import java.util.Optional;
@@ -53,6 +54,39 @@ interface NodeKeySource {
         @Override
         public String describeRejection(String peer, boolean untrusted) {
             return "Rejected a connection with " + peer + ". Nodes must have a certificate issued by the CA in " + ca;
+        }
+    }
+
+    /** Keys from a random certificate authority that exists only in this process's memory. */
+    final class Ephemeral implements NodeKeySource {
+
+        private static final int SEED_BYTES = 32;
+
+        private final NodeKeys keys;
+
+        Ephemeral() {
+            byte[] seed = new byte[SEED_BYTES];
+            new SecureRandom().nextBytes(seed);
+            this.keys = DerivedAuthority.createKeys(List.of(new NodeCertificate.Seed("ephemeral", seed)));
+        }
+
+        @Override
+        public NodeKeys current() {
+            return keys;
+        }
+
+        @Override
+        public Optional<String> problem() {
+            return Optional.empty();
+        }
+
+        @Override
+        public void refresh() {}
+
+        @Override
+        public String describeRejection(String peer, boolean untrusted) {
+            return "Rejected a connection with " + peer + ". A single server accepts no Raft peers from other"
+                    + " processes. To form a cluster, restart it with --peers";
         }
     }
 
