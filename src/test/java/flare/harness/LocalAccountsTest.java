@@ -63,7 +63,7 @@ class LocalAccountsTest {
                     .isEqualTo(401);
             assertThat(mode(server.directory().resolve("admin-token"))).isEqualTo("rw-------");
 
-            // The command is told neither the token nor the data directory.
+            // The command gets neither the token nor the data directory.
             assertThat(FlareCommand.create()
                             .execute("user", "list", "--admin", server.admin("").toString()))
                     .isZero();

@@ -50,7 +50,7 @@ public final class HistoryJobWorker implements Worker {
     /** The start of each job's current wait for data nodes. */
     private final Map<Long, Long> waitingSinceNanos = new HashMap<>();
 
-    /** The nodes for which each job has waited in vain, and that have not responded since. */
+    /** The nodes for which each job has timed out, and that have not responded since. */
     private final Map<Long, Set<NodeId>> timedOutNodes = new HashMap<>();
 
     private long listedNanos;
