@@ -128,7 +128,9 @@ class ListeningTest {
         }
         assertThat(run(0, "bucket", "set", "photos", "changes", "1 week")).containsPattern("changes +7d");
         Path file = Files.writeString(directory.resolve("state.conf"), "buckets.photos.changes = 1d");
-        assertThat(run(0, "apply", file.toString())).contains("set changes to 24h (was 7d)");
+        assertThat(run(0, "apply", file.toString())).contains("keeps its change feed retention 7d");
+        run(0, "bucket", "set", "photos", "changes", "2h", "--weaken");
+        assertThat(run(0, "apply", file.toString())).contains("set changes to 24h (was 2h)");
         assertThat(run(0, "apply", file.toString())).doesNotContain("set changes");
 
         String cursor = readFeed("&after=now&wait=1").cursor();
