@@ -32,7 +32,7 @@ final class ProtectionLines {
         }
     }
 
-    /** Returns what Flare is doing to raise the redundancy, or why it cannot. */
+    /** Returns the current step of raising the redundancy, or the reason why it cannot be raised. */
     static Optional<String> describeWork(List<WorkerStatus> workers) {
         return protection(workers).map(WorkerStatus::note).filter(note -> !note.isEmpty());
     }

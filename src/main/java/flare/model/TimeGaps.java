@@ -76,7 +76,7 @@ public record TimeGaps(List<Gap> gaps) {
         return gaps.stream().anyMatch(gap -> gap.fromMillis < millis && millis < gap.toMillis);
     }
 
-    /** Returns the present as something from {@code start} has experienced it: {@code now} minus the gaps since then. */
+    /** Returns {@code now} minus the length of the gaps since {@code start}. */
     public Instant discount(Instant start, Instant now) {
         long skipped = 0;
         for (Gap gap : gaps) {

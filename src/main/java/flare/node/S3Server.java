@@ -113,7 +113,7 @@ final class S3Server {
         }
     }
 
-    /** Runs in the background, because a store that cannot write must still start. */
+    /** Runs asynchronously, so that a store whose metadata is not writable can still start. */
     private void bindRootKeys(RootAccount account, ShutdownStack shutdown) {
         StartupWrites background = new StartupWrites();
         shutdown.add("root's service accounts", background);

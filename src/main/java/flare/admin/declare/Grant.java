@@ -38,7 +38,7 @@ record Grant(Kind kind, String holder, String detail) {
         ENABLED,
         /** Marks a user whom a withdrawal has disabled, so that declaring the user again undoes that. */
         DISABLED_USER,
-        /** The same mark for a key. */
+        /** Marks a key that a withdrawal has disabled, so that declaring the key again enables it. */
         DISABLED_KEY
     }
 

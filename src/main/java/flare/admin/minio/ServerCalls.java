@@ -92,7 +92,7 @@ final class ServerCalls {
                 .put("availspace", free);
     }
 
-    /** A full or draining node works, although it accepts no new copies. */
+    /** Counts a full or draining node as online, because it still serves reads. */
     private static boolean isOnline(NodeStatus node) {
         return !SpaceAdministration.isUnavailable(node);
     }

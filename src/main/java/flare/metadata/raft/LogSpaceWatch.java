@@ -56,7 +56,7 @@ final class LogSpaceWatch {
         }
     }
 
-    /** Called as the log grows. Between two periodic checks, fast writes could use up the reserve of a small disk. */
+    /** Measures as the log grows, because fast writes can use up a small disk's reserve between periodic checks. */
     void measureFreeSpace() {
         long now = System.nanoTime();
         if (now - freeMeasuredNanos >= FREE_MAX_AGE.toNanos()) {

@@ -4,7 +4,7 @@ package flare.model.history;
 public enum EncryptionRules {
     /** The bucket's default encryption and its block of SSE-C. */
     BUCKET,
-    /** The same, and the server encrypts all new objects. */
+    /** The bucket's rules, on a server that encrypts all new objects. */
     BUCKET_AND_SERVER,
     /** None, because the operator wants each object back as it was. */
     IGNORED

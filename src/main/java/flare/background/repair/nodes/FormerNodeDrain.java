@@ -45,7 +45,7 @@ public final class FormerNodeDrain {
         this.views = views;
     }
 
-    /** Does what is possible now. Returns true if all former nodes are removed. */
+    /** Advances the drain by one step. Returns true if all former nodes are removed. */
     public boolean step() {
         List<Query.NodeUsage> all = metadata.read(new Query.ListNodes());
         List<Query.NodeUsage> former = all.stream()

@@ -10,8 +10,8 @@ import flare.model.layout.FailureDomain;
 import flare.model.layout.StripeCapacity;
 
 /**
- * The redundancy that a new store with this process's settings gets, without the parts that an operator has overridden
- * with a command (decision 0092).
+ * The target redundancy of a store. It is that of a new store with the same settings, except for the values that an
+ * operator has set with a command (decision 0092).
  *
  * @param spreads true if stripes should be spread over the zones as soon as there are enough of them
  * @param keepsDomain true if the operator has chosen the failure domain {@code disk}

@@ -36,7 +36,7 @@ record ProtectionPlan(
     /** Data must fit with this margin, so that an automatic change does not fill the disks and stop the writes. */
     private static final double SPACE_MARGIN = 1.1;
 
-    /** Returns empty if nothing more is possible. */
+    /** Returns the next change of the settings, or empty if the redundancy cannot be raised further. */
     Optional<Command<ClusterState>> nextChange() {
         Optional<CodingPolicy> policy = goal.lacksCoding(current) ? firstPolicy() : zonePolicy();
         if (policy.isPresent()) {

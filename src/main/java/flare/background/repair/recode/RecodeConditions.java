@@ -43,7 +43,7 @@ public final class RecodeConditions {
     /** The share of the free space that recoding may use before it waits for a backup to release the replaced blobs. */
     private static final double KEPT_SHARE = 0.2;
 
-    /** The number of replaced blobs with the same effect. Each step of reclaim has to skip all of them. */
+    /** The number of replaced blobs at which recoding waits for a backup. Each step of reclaim has to skip them all. */
     private static final long MAX_KEPT_BLOBS = 50_000;
 
     private final BlockingMetadata metadata;
