@@ -14,10 +14,13 @@ describe('the console', { concurrency: short ? 2 : 1 }, async () => {
   await import('./settings.js');
   await import('./locks.js');
   await import('./events.js');
+  await import('./dialogs.js');
+  await import('./messages.js');
   // This suite's server starts while the other tests are running.
   describe('with a login', async () => {
     await import('./users.js');
     await import('./identity.js');
+    await import('./session.js');
   });
   await import('./nodes.js');
   await import('./looks.js');

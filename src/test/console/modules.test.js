@@ -7,7 +7,7 @@ import { promisify } from 'node:util';
 import { CLIENTS } from '../../main/resources/console/clients.js';
 import { checksumOf, crc32c } from '../../main/resources/console/crc32c.js';
 import { Eta } from '../../main/resources/console/eta.js';
-import { duration, lastPart, size } from '../../main/resources/console/format.js';
+import { duration, lastPart, sentence, size } from '../../main/resources/console/format.js';
 import { concerns, repair } from '../../main/resources/console/health.js';
 import { decodeWords, encodeWords } from '../../main/resources/console/metadata.js';
 import { partBytes } from '../../main/resources/console/multipart.js';
@@ -82,6 +82,27 @@ test('formats sizes, durations and names', () => {
   assert.deepEqual(['a', 'a/b', 'a/b/'].map(lastPart), ['a', 'b', 'b/']);
 });
 
+test('rewrites the server’s advice for the console, and leaves names alone', () => {
+  for (const [given, shown] of [
+    ["it is broken; run 'flare fsck --disks' to list them", 'It is broken; use “Check the disks” on the Jobs screen to list them.'],
+    ["Check, then run 'flare repair resume --orphans'", "Check, then use an option of the command 'flare repair resume'."],
+    ["See 'flare raft status'", "See 'flare raft status'."],
+    ['The server requires TLS. Add --tls', 'The server requires TLS. Use the option “Connect with TLS”.'],
+    ['To keep them, add --ignore-encryption-rules', 'To keep them, use the command line.'],
+    ['The limit is 20971520 bytes, or 12 bytes', 'The limit is 20 MiB, or 12 bytes.'],
+    ['No such key: draft --final.txt', 'No such key: draft --final.txt.'],
+  ]) {
+    assert.equal(sentence(new Error(given)), shown);
+    assert.equal(sentence(shown), shown);
+  }
+});
+
+test('replaces the messages of JavaScript errors', (context) => {
+  context.mock.method(console, 'error', () => {});
+  assert.match(sentence(new TypeError('x is null')), /^The browser could not complete this action/);
+  assert.match(sentence(new SyntaxError('Unexpected token (line 2 column 3)')), /^The text is not valid JSON.*\(line 2 column 3\)\.$/);
+});
+
 test('generates the same client configurations as the CLI', { skip: process.env.CONSOLE_TESTS === 'short' && 'takes long' }, async () => {
   const flare = process.env.FLARE ?? fileURLToPath(new URL('../../../flare', import.meta.url));
   const server = { endpoint: 'https://s3.example.com:8443', region: 'eu-1', accessKey: 'KEY', secretKey: 'SECRET-KEY', bucket: 'photos' };
@@ -106,6 +127,6 @@ test('says first that data cannot be rebuilt, and promises no healing', () => {
     concerns(status).map((concern) => concern.description),
     [alarm, 'It held 31 chunks. If you can, bring its disk back with its data.'],
   );
-  assert.match(repair(status), /flare fsck --disks/);
+  assert.match(repair(status), /Check the disks/);
   assert.equal(repair({ ...status, workers: [{ ...heal, alarm: null }] }), '93 chunks have too few copies. Healing is waiting.');
 });

@@ -111,3 +111,18 @@ export async function saved(page, link) {
   const [download] = await Promise.all([page.waitForEvent('download'), link.click()]);
   return { name: download.suggestedFilename(), path: await download.path() };
 }
+
+/** Delays the page's writes until the returned function is called. @param {Page} page @returns {Promise<() => void>} */
+export async function holdWrites(page) {
+  let release = () => {};
+  const released = new Promise((resolve) => {
+    release = () => resolve(undefined);
+  });
+  await page.route(/\/console\/(admin|s3)\//, async (route) => {
+    if (!['GET', 'HEAD'].includes(route.request().method())) {
+      await released;
+    }
+    await route.fallback();
+  });
+  return release;
+}

@@ -33,12 +33,13 @@ export class ServerError extends Error {
 
 /** The request got no response, because the network or the server is down. */
 export class Unreachable extends Error {
-  constructor() {
-    super('The server is not responding.');
+  constructor(method = 'GET') {
+    const outcome = ['GET', 'HEAD'].includes(method) ? '' : ', so the request may or may not have taken effect';
+    super(`The server is not responding${outcome}. Check your connection.`);
   }
 }
 
-/** Fires "login" when the session has expired, and "other" when a different user has logged in. */
+/** Fires "login" when the session has ended, and "other" when a different user has logged in. */
 export const events = new EventTarget();
 
 /** @type {Me | null} */
@@ -97,7 +98,7 @@ export async function send(path, { method = 'GET', json, text, signal } = {}) {
     if (signal?.aborted) {
       throw failure;
     }
-    throw new Unreachable();
+    throw new Unreachable(method);
   }
   if (!response.ok) {
     const error = await toError(response);
@@ -126,7 +127,7 @@ async function toError(response) {
  */
 export async function admin(path, options) {
   const response = await send(`admin/${path}`, options);
-  return response.json();
+  return response.json().catch((failure) => Promise.reject(options?.signal?.aborted ? failure : new Unreachable(options?.method)));
 }
 
 /**
@@ -175,6 +176,7 @@ export async function login(accessKey, secretKey) {
 export async function logout() {
   await send('login', { method: 'DELETE' });
   current = null;
+  events.dispatchEvent(new Event('login'));
 }
 
 /**

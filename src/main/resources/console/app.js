@@ -1,7 +1,7 @@
 /** The application shell: current user, navigation, and the screen that the URL selects. */
 import { html, nothing } from 'lit';
 import { events, logout, me, whoAmI } from './api.js';
-import { count } from './format.js';
+import { count, sentence } from './format.js';
 import { errorNote, note } from './parts/blocks.js';
 import { icon } from './parts/icon.js';
 import { menuButton } from './parts/menu.js';
@@ -219,8 +219,7 @@ class Console extends Part {
     if (uploads.open > 0 && !window.confirm(`${count(uploads.open, 'upload')} will be interrupted. Log out anyway?`)) {
       return;
     }
-    await logout();
-    this.who = null;
+    await logout().catch((failure) => toast(`The logout failed, so treat this browser as still logged in. ${sentence(failure)}`));
   }
 
   render() {

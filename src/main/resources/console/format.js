@@ -1,4 +1,5 @@
-/** Formats numbers, sizes and times for display. */
+/** Formats numbers, sizes, times and errors for display. */
+import { forConsole, NEXT_STEPS } from './advice.js';
 
 const NUMBER = new Intl.NumberFormat('en');
 const DATE = new Intl.DateTimeFormat('en-GB', { dateStyle: 'medium', timeStyle: 'short' });
@@ -71,9 +72,24 @@ export const lastPart = (key) => key.slice(key.lastIndexOf('/', key.length - 2) 
 /** Returns the parent folder of a key, or an empty string at the top level. @param {string} key */
 export const folderOf = (key) => key.slice(0, key.lastIndexOf('/', key.length - 2) + 1);
 
-/** Formats an error as a capitalized sentence. @param {unknown} failure */
+/** Formats an error or a text from the server as sentences. Every error that the user sees passes through it. @param {any} failure */
 export function sentence(failure) {
-  const description = failure instanceof Error ? failure.message : String(failure);
+  const description = forConsole(causeOf(failure)).replace(/\b(\d{4,}) bytes\b/g, (_, bytes) => size(Number(bytes)));
   const whole = description.charAt(0).toUpperCase() + description.slice(1);
-  return /[.!?…]$/.test(whole) ? whole : `${whole}.`;
+  return [/[.!?…]$/.test(whole) ? whole : `${whole}.`, NEXT_STEPS[failure?.code]].filter(Boolean).join(' ');
+}
+
+/** Returns the message of an error. The browser's own messages are written for programmers, and are replaced. @param {unknown} failure */
+function causeOf(failure) {
+  if (failure instanceof SyntaxError) {
+    return `The text is not valid JSON. Check the quotes, commas and brackets ${/\(line .*\)/.exec(failure.message) ?? 'in it'}`;
+  }
+  if (failure instanceof DOMException && failure.name === 'AbortError') {
+    return 'The action was stopped. Changes that it had already made remain';
+  }
+  if ([TypeError, RangeError, ReferenceError, URIError, DOMException].some((type) => failure instanceof type)) {
+    console.error(failure);
+    return 'The browser could not complete this action. Check your input and try again, or reload the page';
+  }
+  return failure instanceof Error ? failure.message : String(failure);
 }

@@ -123,7 +123,7 @@ function ofNode(node, coded, damaged) {
 /** Describes the healing progress. Returns an empty string if no copies are missing. @param {any} status */
 export function repair(status) {
   if (dataLoss(status)) {
-    return "Run 'flare fsck --disks' to list the damaged objects.";
+    return 'Use “Check the disks” on the Jobs screen to list the damaged objects.';
   }
   const lacking = status.counts?.repairs ?? 0;
   if (lacking === 0) {

@@ -23,6 +23,7 @@ export class DeleteDialog extends Dialog {
   };
 
   dangerous = true;
+  stoppable = true;
   bucket = '';
   /** See {@link import('../deletion.js').Selection}. @type {string[]} */
   keys = [];
@@ -32,7 +33,6 @@ export class DeleteDialog extends Dialog {
   kept = false;
   versions = false;
   deleted = -1;
-  #stop = new AbortController();
   #count = new AbortController();
 
   connectedCallback() {
@@ -116,7 +116,7 @@ export class DeleteDialog extends Dialog {
 
   async act() {
     this.deleted = 0;
-    const left = await deleteAll(this.selection, this.#stop.signal, (deleted) => {
+    const left = await deleteAll(this.selection, this.signal, (deleted) => {
       this.deleted = deleted;
     });
     if (left.length > 0) {
@@ -127,7 +127,6 @@ export class DeleteDialog extends Dialog {
 
   gone() {
     this.#count.abort();
-    this.#stop.abort();
     super.gone();
   }
 }

@@ -1,11 +1,13 @@
 /** Modal dialogs. They use the native dialog element, which traps and restores the focus. */
 import { html, nothing } from 'lit';
+import { events } from '../api.js';
 import { sentence } from '../format.js';
 import { icon } from './icon.js';
 import { Part } from './part.js';
 
 /**
- * Base class for dialogs. Subclasses implement content() and act().
+ * Base class for dialogs. Subclasses implement content() and act(), and leave the life cycle to this class:
+ * while act() runs, the fields are disabled and only the end of the session closes the dialog.
  * @template [Result=void]
  */
 export class Dialog extends Part {
@@ -19,11 +21,15 @@ export class Dialog extends Part {
   wide = false;
   /** True to keep the dialog open after the action, so that it can show the result. */
   staysOpen = false;
+  /** True to offer "Stop" during a long action. The action must pass {@link signal} to its requests. */
+  stoppable = false;
   busy = false;
   /** @type {unknown} */
   failure = undefined;
   /** @type {(result?: Result | Promise<Result | undefined>) => void} */
   #resolve = () => {};
+  #stop = new AbortController();
+  #listening = new AbortController();
 
   /**
    * Opens the dialog. Resolves with the result of act(), or with undefined if the user cancels.
@@ -33,6 +39,13 @@ export class Dialog extends Part {
   ask(values = {}) {
     Object.assign(this, values);
     document.body.append(this);
+    const { signal } = this.#listening;
+    const { hash } = location;
+    events.addEventListener('login', () => this.gone(), { signal });
+    events.addEventListener('other', () => this.gone(), { signal });
+    // A dialog without an action shows a result, such as a secret key, that the user may not have read yet.
+    addEventListener('hashchange', () => location.hash !== hash && this.action && !this.busy && this.close(), { signal });
+    addEventListener('beforeunload', (event) => this.busy && event.preventDefault(), { signal });
     return new Promise((resolve) => {
       this.#resolve = resolve;
     });
@@ -40,6 +53,18 @@ export class Dialog extends Part {
 
   firstUpdated() {
     this.box.showModal();
+  }
+
+  /** @param {Map<string, unknown>} changed */
+  updated(changed) {
+    if (changed.has('failure') && this.failure) {
+      this.box.scrollTop = this.box.scrollHeight;
+    }
+  }
+
+  /** Aborted when the user stops the action, or when the dialog closes. */
+  get signal() {
+    return this.#stop.signal;
   }
 
   get box() {
@@ -67,6 +92,7 @@ export class Dialog extends Part {
     if (this.busy || !this.ready) {
       return;
     }
+    const focused = /** @type {HTMLElement | null} */ (document.activeElement);
     this.busy = true;
     this.failure = undefined;
     try {
@@ -79,30 +105,48 @@ export class Dialog extends Part {
     } catch (failure) {
       this.failure = failure;
     } finally {
+      this.#stop = this.signal.aborted && this.isConnected ? new AbortController() : this.#stop;
       this.busy = false;
     }
+    // Disabling the fields has removed the focus.
+    await this.updateComplete;
+    focused?.focus({ preventScroll: true });
   }
 
   /** @param {Result | Promise<Result | undefined>} [result] */
   close(result) {
     this.#resolve(result);
     this.box.close();
+    this.gone();
   }
 
-  /** Handles the closing of the dialog, regardless of the cause. */
+  /** Some browsers ignore the attribute "closedby", and no script can prevent a second Escape from closing the element. */
+  #dismissed() {
+    if (this.busy && this.isConnected) {
+      this.box.showModal();
+    } else {
+      this.gone();
+    }
+  }
+
+  /** Handles the closing of the dialog, regardless of the cause. It can be called more than once. */
   gone() {
+    this.#stop.abort();
+    this.#listening.abort();
     this.#resolve(undefined);
     this.remove();
   }
 
   render() {
     const button = this.dangerous ? 'button danger' : 'button primary';
-    return html`<dialog class=${this.wide ? 'wide' : ''} aria-labelledby="dialog-heading" @close=${this.gone}>
+    return html`<dialog class=${this.wide ? 'wide' : ''} aria-labelledby="dialog-heading" closedby=${this.busy ? 'none' : nothing} @close=${this.#dismissed}>
       <form @submit=${this.submit}>
         <h2 id="dialog-heading">${this.heading}</h2>
-        ${this.content()} ${this.failure ? problem(this.failure) : nothing}
+        <fieldset role="none" ?disabled=${this.busy}>${this.content()}</fieldset>
+        ${this.failure ? problem(this.failure) : nothing}
         <footer>
-          <button type="button" class="button" @click=${() => this.close()}>${this.action ? 'Cancel' : 'Close'}</button>
+          <button type="button" class="button" ?disabled=${this.busy && !this.stoppable}
+            @click=${() => (this.busy ? this.#stop.abort() : this.close())}>${this.busy && this.stoppable ? 'Stop' : this.action ? 'Cancel' : 'Close'}</button>
           ${
             this.action
               ? html`<button class=${button} ?disabled=${this.busy || !this.ready}>${this.busy ? 'Please wait…' : this.action}</button>`

@@ -92,6 +92,7 @@ export class ShareDialog extends Dialog {
   static properties = { url: { state: true }, seconds: { state: true } };
 
   action = 'Create link';
+  staysOpen = true;
   bucket = '';
   key = '';
   /** @type {string | undefined} */
@@ -123,19 +124,9 @@ export class ShareDialog extends Dialog {
       </select></label>`;
   }
 
-  /** @param {Event} event */
-  async submit(event) {
-    event.preventDefault();
-    this.busy = true;
-    this.failure = undefined;
-    try {
-      const { bucket, key, version, seconds } = this;
-      this.url = await share({ bucket, key, version, seconds });
-      this.action = '';
-    } catch (failure) {
-      this.failure = failure;
-    }
-    this.busy = false;
+  async act() {
+    const { bucket, key, version, seconds } = this;
+    this.url = await share({ bucket, key, version, seconds });
   }
 }
 customElements.define('flare-share', ShareDialog);

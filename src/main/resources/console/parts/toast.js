@@ -4,6 +4,8 @@ import { icon } from './icon.js';
 import { Part } from './part.js';
 
 const SHOWN_MILLIS = 7000;
+/** A long message, such as an error, stays until a slow reader has finished it. */
+const MILLIS_PER_CHARACTER = 150;
 
 /** @typedef {{ description: string, action?: string, onAction?: () => void }} Message */
 
@@ -19,7 +21,7 @@ class Toasts extends Part {
   show(message) {
     this.message = message;
     clearTimeout(this.#timer);
-    this.#timer = setTimeout(() => this.#hide(), SHOWN_MILLIS);
+    this.#timer = setTimeout(() => this.#hide(), Math.max(SHOWN_MILLIS, message.description.length * MILLIS_PER_CHARACTER));
   }
 
   #hide() {

@@ -12,12 +12,12 @@ export class UndeleteDialog extends Dialog {
 
   action = 'Restore';
   staysOpen = true;
+  stoppable = true;
   bucket = '';
   /** See {@link import('../deletion.js').Selection}. @type {string[]} */
   keys = [];
   /** @type {{ restored: number, failed: number, problems: import('../undelete.js').Problem[] } | undefined} */
   progress = undefined;
-  #stop = new AbortController();
 
   willUpdate() {
     const [key] = this.keys;
@@ -36,18 +36,13 @@ export class UndeleteDialog extends Dialog {
 
   async act() {
     this.progress = { restored: this.progress?.restored ?? 0, failed: 0, problems: [] };
-    for await (const batch of undelete(this.bucket, this.keys, this.#stop.signal)) {
+    for await (const batch of undelete(this.bucket, this.keys, this.signal)) {
       this.progress = {
         restored: this.progress.restored + batch.restored,
         failed: this.progress.failed + batch.problems.length,
         problems: [...this.progress.problems, ...batch.problems].slice(0, MAX_LISTED_PROBLEMS),
       };
     }
-  }
-
-  gone() {
-    this.#stop.abort();
-    super.gone();
   }
 }
 customElements.define('flare-undelete', UndeleteDialog);

@@ -124,7 +124,7 @@ class UploadsList extends Part {
       sending: `${size(upload.sent)} of ${size(upload.file.size)}`,
       done: 'Uploaded',
       exists: upload.problem,
-      failed: upload.problem,
+      failed: 'Failed',
     }[upload.state];
     return html`<li>
       <div class="file"><span title=${upload.key}>${name}</span><br /><span class="small muted">${state}</span></div>
@@ -133,6 +133,7 @@ class UploadsList extends Part {
         ${upload.state === 'failed' ? button('Try again', () => uploads.again(upload, upload.replace)) : nothing}
         ${upload.state === 'done' || upload.state === 'exists' ? nothing : button('Cancel', () => uploads.drop(upload))}
       </div>
+      ${upload.state === 'failed' ? html`<p class="small" role="alert">${upload.problem}</p>` : nothing}
       ${upload.state === 'sending' ? bar(upload.sent, upload.file.size, name) : nothing}
     </li>`;
   }

@@ -56,10 +56,11 @@ public final class BucketRows {
 
     private static void checkLimit(BucketRowOrBuilder bucket, Optional<Long> max, long used, long added, String unit) {
         if (added > 0 && max.isPresent() && used + added > max.get()) {
+            String suffix = unit.equals("bytes") ? " bytes" : "";
             throw new FlareException(
                     Fault.QUOTA_EXCEEDED,
                     "Bucket " + bucket.getName() + " would exceed its quota of " + max.get() + " " + unit + " (used: "
-                            + used + ", requested: " + added + ")");
+                            + used + suffix + ", requested: " + added + suffix + ")");
         }
     }
 }
