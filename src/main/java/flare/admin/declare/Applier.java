@@ -75,20 +75,19 @@ public final class Applier implements Declarations {
 
     /** Makes every change that is possible. Throws {@link FlareException} if the cluster is unavailable. */
     ApplyResult applyPossibleChanges(Declaration declaration) {
-        return applyPossibleChanges(declaration, declaration, Map.of());
+        return applyPossibleChanges(declaration, declaration);
     }
 
     /**
      * Applies the server's own declaration, which does not restore access that was withdrawn by hand.
      *
      * @param part the subjects to apply
-     * @param conflicts the subjects to leave unchanged, each with the reason
      */
-    synchronized ApplyResult applyPossibleChanges(Declaration whole, Declaration part, Map<String, String> conflicts) {
+    synchronized ApplyResult applyPossibleChanges(Declaration whole, Declaration part) {
         Grants grants = cluster.readGrants(whole);
         ManualWithdrawals manual = new ManualWithdrawals(whole, grants);
         Withdrawals withdrawals = new Withdrawals(whole, grants);
-        Plan plan = plan(manual.removeFrom(part), withdrawals).withConflicts(conflicts);
+        Plan plan = plan(manual.removeFrom(part), withdrawals);
         List<String> warnings = warnings(part, plan);
         warnings.addAll(manual.warnings());
         return new ApplyResult(executeAndRecord(plan, whole, withdrawals), warnings);

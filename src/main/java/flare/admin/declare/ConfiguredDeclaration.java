@@ -15,7 +15,6 @@ public final class ConfiguredDeclaration {
     private final Optional<String> rootAccessKey;
     private final List<DeclaredTarget> targets;
     private Declaration declaration = Declaration.EMPTY;
-    private volatile RepeatedFields repeated = RepeatedFields.recording();
     private Optional<LocalInputs> inputs = Optional.empty();
     private Map<Path, Optional<Document>> lastSeen = Map.of();
 
@@ -25,11 +24,7 @@ public final class ConfiguredDeclaration {
         this.targets = List.copyOf(targets);
         this.settings = settings;
         this.rootAccessKey = rootAccessKey;
-        load(repeated);
-    }
-
-    RepeatedFields repeated() {
-        return repeated;
+        load();
     }
 
     Declaration declaration() {
@@ -52,22 +47,17 @@ public final class ConfiguredDeclaration {
 
     /** Throws {@link InvalidSettingException} for a mistake. The files read up to the mistake are then watched. */
     void load() {
-        load(RepeatedFields.rejecting());
-    }
-
-    private void load(RepeatedFields found) {
         Declaration fromFile = Declaration.EMPTY;
         if (settings.file().isPresent()) {
             Path file = settings.file().get();
             LocalInputs read = LocalInputs.nextTo(file);
             inputs = Optional.of(read);
             fromFile = DeclarationReader.read(
-                    file.toString(), read.declarationText(file), new Values(read, found), rootAccessKey);
+                    file.toString(), read.declarationText(file), read, rootAccessKey);
             fromFile = DeclarationReader.defaultName(file)
                     .map(fromFile::withDefaultName)
                     .orElse(fromFile);
         }
         declaration = BucketList.addTo(fromFile, settings.buckets()).withMoreTargets(targets);
-        repeated = found;
     }
 }

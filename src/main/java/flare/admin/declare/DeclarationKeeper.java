@@ -43,7 +43,6 @@ public final class DeclarationKeeper implements Check {
         this.configured = configured;
         this.applier = applier;
         this.pending = configured.declaration();
-        configured.repeated().messages().forEach(LOG::warn);
     }
 
     /** Applies the pending part, and logs new problems. Returns false if the cluster is unavailable. */
@@ -52,7 +51,7 @@ public final class DeclarationKeeper implements Check {
         try {
             boolean canRecord = applier.supportsAllFeatures();
             ApplyResult result = applier.applyPossibleChanges(
-                    declaration, pending, configured.repeated().conflicts());
+                    declaration, pending);
             pending = unfinished(pending, result);
             isRecorded = canRecord;
             result.warnings().stream()
@@ -147,13 +146,6 @@ public final class DeclarationKeeper implements Check {
         List<Finding> findings = new ArrayList<>();
         mistake.ifPresent(text -> findings.add(finding(
                 Severity.FAIL, text, "Correct the file. The server ignores it now, and cannot restart with it")));
-        configured
-                .repeated()
-                .messages()
-                .forEach(text -> findings.add(finding(
-                        Severity.WARN,
-                        text,
-                        "Correct the file. Until then, the bucket, policy or user is not changed")));
         problems.forEach(problem -> findings.add(finding(
                 Severity.FAIL, problem, "Remove the cause or change the declaration. The server keeps retrying")));
         return CompletableFuture.completedStage(

@@ -25,13 +25,9 @@ final class DeclarationReader {
      * @param rootAccessKey the access key that no user may have
      */
     static Declaration read(String name, String text, Inputs inputs, Optional<String> rootAccessKey) {
-        return read(name, text, new Values(inputs, RepeatedFields.rejecting()), rootAccessKey);
-    }
-
-    static Declaration read(String name, String text, Values values, Optional<String> rootAccessKey) {
         Map<String, HoconNode> sections =
-                HoconDocument.parse(name, text, values.inputs()::variable).fields(SECTIONS);
-        RepeatedFields repeated = values.repeated();
+                HoconDocument.parse(name, text, inputs::variable).fields(SECTIONS);
+        Values values = new Values(inputs);
         BucketReader bucketReader = new BucketReader(values);
         PolicyReader policyReader = new PolicyReader(values);
         UserReader userReader = new UserReader(policyReader, new KeyReader(values, policyReader, rootAccessKey));
@@ -39,16 +35,13 @@ final class DeclarationReader {
         List<Declaration.Group> groups = new ArrayList<>();
         List<Declaration.User> users = new ArrayList<>();
         entries(sections, "buckets")
-                .forEach((bucket, node) -> buckets.add(repeated.readEntry(
-                        () -> bucketReader.read(bucket, node), entry -> BucketPlanner.subject(entry.name()))));
+                .forEach((bucket, node) -> buckets.add(bucketReader.read(bucket, node)));
         entries(sections, "policies").forEach(policyReader::defineInline);
         entries(sections, "named-policies")
-                .forEach((policy, node) ->
-                        repeated.readEntry(() -> policyReader.defineNamed(policy, node), GroupPlanner::subject));
+                .forEach(policyReader::defineNamed);
         entries(sections, "groups").forEach((group, node) -> groups.add(userReader.readGroup(group, node)));
         entries(sections, "users")
-                .forEach((user, node) -> users.add(repeated.readEntry(
-                        () -> userReader.read(user, node), entry -> UserPlanner.subject(entry.name()))));
+                .forEach((user, node) -> users.add(userReader.read(user, node)));
         TargetReader targetReader = new TargetReader(values);
         List<DeclaredTarget> targets = new ArrayList<>();
         entries(sections, "targets").forEach((target, node) -> targets.add(targetReader.read(target, node)));

@@ -84,21 +84,6 @@ record Plan(List<Change> changes, List<String> warnings) {
         return new Plan(changes, warnings);
     }
 
-    /** Adds a conflict to each change of the given subjects, unless the change only revokes access. */
-    Plan withConflicts(Map<String, String> bySubject) {
-        return new Plan(
-                changes.stream()
-                        .map(change -> change.revokesAccess() || !bySubject.containsKey(change.subject())
-                                ? change
-                                : new Change(
-                                        change.subject(),
-                                        change.action(),
-                                        change.step(),
-                                        Optional.ofNullable(bySubject.get(change.subject()))))
-                        .toList(),
-                warnings);
-    }
-
     boolean hasConflict() {
         return changes.stream().anyMatch(change -> change.conflict().isPresent());
     }

@@ -41,11 +41,10 @@ final class PolicyReader {
         policies.put(name.value(), document(node));
     }
 
-    PolicyName defineNamed(String written, HoconNode node) {
+    void defineNamed(String written, HoconNode node) {
         PolicyName name = Values.checked(node, () -> new PolicyName(written));
         requireNotBuiltin(name, node);
         named.put(name, document(node));
-        return name;
     }
 
     private static void requireNotBuiltin(PolicyName name, HoconNode node) {
@@ -69,8 +68,7 @@ final class PolicyReader {
                 .filter(policy -> policy.getKey().value().equals(name))
                 .map(Map.Entry::getValue)
                 .findFirst()
-                .or(() -> Optional.ofNullable(policies.get(name)))
-                .map(values.repeated()::use);
+                .or(() -> Optional.ofNullable(policies.get(name)));
     }
 
     Map<PolicyName, String> named() {
@@ -111,7 +109,7 @@ final class PolicyReader {
                                 .map(intended -> "did you mean " + intended + "?")
                                 .orElse("define it in the section policies, or use one of " + BuiltinPolicy.labels()));
             }
-            listed.put(new PolicyName(entry.text()), values.repeated().use(json));
+            listed.put(new PolicyName(entry.text()), json);
         }
         int bytes = listed.values().stream()
                 .mapToInt(json -> json.getBytes(UTF_8).length)

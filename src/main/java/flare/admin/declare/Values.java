@@ -10,7 +10,7 @@ import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
 /** Reads the values of a declaration that may come from other files. */
-record Values(Inputs inputs, RepeatedFields repeated) {
+record Values(Inputs inputs) {
 
     private static final String FILE = "file";
     private static final Pattern VARIABLE = Pattern.compile("\\$\\{\\??\\w+}");
@@ -21,15 +21,24 @@ record Values(Inputs inputs, RepeatedFields repeated) {
             Map<String, HoconNode> entries = node.entries();
             HoconNode file = entries.get(FILE);
             if (file == null) {
-                return repeated.read(node);
+                return json(node);
             }
             node.fields(Set.of(FILE));
             return file(file);
         }
         if (node.isList()) {
-            return repeated.read(node);
+            return json(node);
         }
         return isDocumentText(node.text()) ? node.text() : file(node);
+    }
+
+    /** Rejects a repeated field, because HOCON keeps only its last value, and the lost value may be a Deny. */
+    private static String json(HoconNode document) {
+        String json = document.json();
+        document.findRepetition().ifPresent(mistake -> {
+            throw mistake;
+        });
+        return json;
     }
 
     static boolean isDocumentText(String text) {

@@ -1,7 +1,9 @@
 package flare.admin.declare;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import flare.config.InvalidSettingException;
 import flare.admin.doctor.Finding;
 import flare.admin.doctor.ProviderNameCheck;
 import flare.admin.doctor.Severity;
@@ -293,30 +295,16 @@ class DeclaredIdentityTest {
                 "policies.p.Statement {RULE}, users.anna.policies = [p]",
                 "policies.p.Statement {RULE}, users.anna.keys = [{ access-key = k, secret-key = long secret, limit = p }]"
             })
-    void startsWithARepeatedFieldButNeverStoresItsDocument(String text, @TempDir Path directory) throws IOException {
+    void refusesToStartWithARepeatedField(String text, @TempDir Path directory) throws IOException {
         String rule = "Effect = Deny, Resource = \"*\", Action = \"s3:PutObject\"";
         Path file = Files.writeString(
                 directory.resolve("state.conf"),
-                text.replace("RULE", "Action = \"s3:DeleteObject\", " + rule) + ", users.ben {}");
+                text.replace("RULE", "Action = \"s3:DeleteObject\", " + rule));
         Settings settings = Settings.load("flare.declare.file = \"" + file + "\"");
-        DeclarationKeeper keeper = new DeclarationKeeper(
-                new ConfiguredDeclaration(settings.declare(), Optional.empty(), List.of()), applier());
 
-        keeper.apply();
-
-        assertThat(keeper.run().toCompletableFuture().join())
-                .anyMatch(finding ->
-                        finding.severity() == Severity.FAIL && finding.value().contains("Duplicate field"));
-        assertThat(applied("users.ben {}")).isEmpty();
-
-        // An earlier version has stored the document with the last value.
-        assertThat(applied(text.replace("RULE", rule))).isNotEmpty();
-        keeper.apply();
-
-        assertThat(keeper.run().toCompletableFuture().join())
-                .singleElement()
-                .matches(finding ->
-                        finding.severity() == Severity.WARN && finding.value().contains("Duplicate field"));
+        assertThatThrownBy(() -> new ConfiguredDeclaration(settings.declare(), Optional.empty(), List.of()))
+                .isInstanceOf(InvalidSettingException.class)
+                .hasMessageContaining("Duplicate field");
     }
 
     @Test
