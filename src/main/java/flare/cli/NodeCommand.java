@@ -151,11 +151,7 @@ final class NodeCommand extends CommandGroup {
         return node;
     }
 
-    @Command(
-            name = "undrain",
-            aliases = "activate",
-            mixinStandardHelpOptions = true,
-            description = "Make a node accept new copies again.")
+    @Command(name = "undrain", mixinStandardHelpOptions = true, description = "Make a node accept new copies again.")
     void undrain(@Mixin AdminConnection server, @Parameters(paramLabel = "ID", description = NUMBER) int id) {
         setState(server, id, NodeState.ACTIVE, false);
     }

@@ -34,11 +34,6 @@ public record AdminSettings(
         Allowed.positive("provider-key-lifetime", providerKeyLifetime);
     }
 
-    /** The released constructor, which uses the address of the other ports. */
-    public AdminSettings(int port, Optional<String> token, int bucketMetrics, Duration providerKeyLifetime) {
-        this(port, token, bucketMetrics, providerKeyLifetime, Optional.empty());
-    }
-
     @Override
     public String toString() {
         return "AdminSettings[port=" + port + ", bucketMetrics=" + bucketMetrics + "]";

@@ -37,11 +37,6 @@ public record EncryptionSettings(
         }
     }
 
-    /** The released constructor, without a static key and without automatic encryption. */
-    public EncryptionSettings(Optional<Path> keyFile, boolean newBuckets) {
-        this(keyFile, newBuckets, Optional.empty(), Optional.empty(), false);
-    }
-
     public Path keyFileIn(Path dataDir) {
         return keyFile.orElseGet(() -> dataDir.resolve(FILE));
     }

@@ -80,34 +80,6 @@ public record NodeSettings(
         }
     }
 
-    /** The released constructor, without metadata directories. */
-    public NodeSettings(
-            Set<Role> roles,
-            Path dataDir,
-            List<Path> disks,
-            String bind,
-            List<String> peers,
-            Optional<String> advertise,
-            List<URI> dataNodes,
-            Optional<String> clusterSecret,
-            Optional<Path> clusterSecretFile,
-            Duration clusterSecretReloadInterval,
-            Duration shutdownLimit) {
-        this(
-                roles,
-                dataDir,
-                disks,
-                bind,
-                peers,
-                advertise,
-                dataNodes,
-                clusterSecret,
-                clusterSecretFile,
-                clusterSecretReloadInterval,
-                shutdownLimit,
-                List.of());
-    }
-
     /** Returns how long a process with the given settings waits for transfers in flight when it shuts down. */
     public static Duration shutdownLimit(Map<String, String> settings) {
         String key = "flare.shutdown-limit";

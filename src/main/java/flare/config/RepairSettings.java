@@ -41,42 +41,6 @@ public record RepairSettings(
         Allowed.positive("widen-coding-after", widenCodingAfter);
     }
 
-    /** The released constructor, without budgets per disk. */
-    public RepairSettings(
-            Duration interval,
-            ByteSize rate,
-            int batch,
-            int parallel,
-            Duration callTimeout,
-            Duration pullTimeout,
-            Duration orphanInterval,
-            double orphanStopShare,
-            int orphanStopCount,
-            Duration uploadMaxAge,
-            Duration lostAfter,
-            Duration drainAfter,
-            Duration returnAfter,
-            Duration finishUpgradeAfter,
-            Duration widenCodingAfter) {
-        this(
-                interval,
-                rate,
-                batch,
-                parallel,
-                callTimeout,
-                pullTimeout,
-                orphanInterval,
-                orphanStopShare,
-                orphanStopCount,
-                uploadMaxAge,
-                lostAfter,
-                drainAfter,
-                returnAfter,
-                finishUpgradeAfter,
-                widenCodingAfter,
-                new ByteSize(0));
-    }
-
     /** Returns true if healing and rebalancing are limited per disk, instead of by {@link #rate} and {@link #parallel}. */
     public boolean hasDiskBudgets() {
         return diskRate.bytes() > 0;

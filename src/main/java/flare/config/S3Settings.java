@@ -104,44 +104,6 @@ public record S3Settings(
         }
     }
 
-    /** The constructor of earlier releases, which selects none of MinIO's behavior. */
-    public S3Settings(
-            String region,
-            Duration clockSkew,
-            boolean presignedV2,
-            boolean minioApi,
-            List<String> domain,
-            List<String> websiteDomain,
-            List<String> ignoredHeaders,
-            List<String> storageClasses,
-            Optional<String> rootAccessKey,
-            Optional<String> rootSecretKey,
-            Optional<Path> rootSecretKeyFile,
-            String rootId,
-            String rootDisplayName,
-            String defaultObjectOwnership) {
-        this(
-                region,
-                clockSkew,
-                presignedV2,
-                minioApi,
-                domain,
-                websiteDomain,
-                ignoredHeaders,
-                storageClasses,
-                rootAccessKey,
-                rootSecretKey,
-                rootSecretKeyFile,
-                rootId,
-                rootDisplayName,
-                defaultObjectOwnership,
-                MinioBehavior.Choice.FALSE,
-                List.of("*"),
-                false,
-                Optional.empty(),
-                Optional.empty());
-    }
-
     /** Requires separate domains, because a host name must belong either to a website or to the S3 API. */
     private static void checkWebsiteDomain(String name, List<String> apiDomains) {
         if (!HOST_NAME.matcher(name).matches()) {

@@ -44,7 +44,6 @@ public record Settings(
         Config config) {
 
     static final String ROOT = "flare";
-    private static final String BACKUP = ROOT + ".backup";
     private static final String ENVIRONMENT = "application.conf";
 
     /**
@@ -84,60 +83,6 @@ public record Settings(
         Exposure.check(node, s3, raft);
         admin.bind().ifPresent(bind -> Exposure.checkAdminBind(bind, node, raft));
         Exposure.checkUrls(node, nodesTls);
-    }
-
-    /** The released constructor, which uses the default backup settings. */
-    public Settings(
-            NodeSettings node,
-            ObjectSettings object,
-            CodingSettings coding,
-            HttpSettings http,
-            S3Settings s3,
-            AdminSettings admin,
-            ConsoleSettings console,
-            RaftSettings raft,
-            SessionSettings session,
-            DataSettings data,
-            PlacementSettings placement,
-            HealthSettings health,
-            RepairSettings repair,
-            ScrubSettings scrub,
-            LifecycleSettings lifecycle,
-            ChangeSettings changes,
-            LogSettings log,
-            AuditSettings audit,
-            NodeTlsSettings nodesTls,
-            EncryptionSettings encryption,
-            DeclareSettings declare,
-            WarmUpSettings warmUp,
-            OidcSettings oidc,
-            Config config) {
-        this(
-                node,
-                object,
-                coding,
-                http,
-                s3,
-                admin,
-                console,
-                raft,
-                session,
-                data,
-                placement,
-                health,
-                repair,
-                scrub,
-                lifecycle,
-                changes,
-                log,
-                audit,
-                nodesTls,
-                encryption,
-                declare,
-                warmUp,
-                new RecordBinder(BACKUP).bind(ConfigFactory.defaultReference().getConfig(BACKUP), BackupSettings.class),
-                oidc,
-                config);
     }
 
     /**

@@ -52,8 +52,7 @@ public final class ConfiguredDeclaration {
             Path file = settings.file().get();
             LocalInputs read = LocalInputs.nextTo(file);
             inputs = Optional.of(read);
-            fromFile = DeclarationReader.read(
-                    file.toString(), read.declarationText(file), read, rootAccessKey);
+            fromFile = DeclarationReader.read(file.toString(), read.declarationText(file), read, rootAccessKey);
             fromFile = DeclarationReader.defaultName(file)
                     .map(fromFile::withDefaultName)
                     .orElse(fromFile);

@@ -50,8 +50,7 @@ public final class DeclarationKeeper implements Check {
         Declaration declaration = configured.declaration();
         try {
             boolean canRecord = applier.supportsAllFeatures();
-            ApplyResult result = applier.applyPossibleChanges(
-                    declaration, pending);
+            ApplyResult result = applier.applyPossibleChanges(declaration, pending);
             pending = unfinished(pending, result);
             isRecorded = canRecord;
             result.warnings().stream()

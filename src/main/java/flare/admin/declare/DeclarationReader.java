@@ -34,14 +34,11 @@ final class DeclarationReader {
         List<Declaration.Bucket> buckets = new ArrayList<>();
         List<Declaration.Group> groups = new ArrayList<>();
         List<Declaration.User> users = new ArrayList<>();
-        entries(sections, "buckets")
-                .forEach((bucket, node) -> buckets.add(bucketReader.read(bucket, node)));
+        entries(sections, "buckets").forEach((bucket, node) -> buckets.add(bucketReader.read(bucket, node)));
         entries(sections, "policies").forEach(policyReader::defineInline);
-        entries(sections, "named-policies")
-                .forEach(policyReader::defineNamed);
+        entries(sections, "named-policies").forEach(policyReader::defineNamed);
         entries(sections, "groups").forEach((group, node) -> groups.add(userReader.readGroup(group, node)));
-        entries(sections, "users")
-                .forEach((user, node) -> users.add(userReader.read(user, node)));
+        entries(sections, "users").forEach((user, node) -> users.add(userReader.read(user, node)));
         TargetReader targetReader = new TargetReader(values);
         List<DeclaredTarget> targets = new ArrayList<>();
         entries(sections, "targets").forEach((target, node) -> targets.add(targetReader.read(target, node)));

@@ -3,12 +3,12 @@ package flare.admin.declare;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import flare.config.InvalidSettingException;
 import flare.admin.doctor.Finding;
 import flare.admin.doctor.ProviderNameCheck;
 import flare.admin.doctor.Severity;
 import flare.admin.json.ApplyResult;
 import flare.auth.iam.UserService;
+import flare.config.InvalidSettingException;
 import flare.config.Settings;
 import flare.config.oidc.OidcSettings;
 import flare.metadata.ClusterSettings;
@@ -298,8 +298,7 @@ class DeclaredIdentityTest {
     void refusesToStartWithARepeatedField(String text, @TempDir Path directory) throws IOException {
         String rule = "Effect = Deny, Resource = \"*\", Action = \"s3:PutObject\"";
         Path file = Files.writeString(
-                directory.resolve("state.conf"),
-                text.replace("RULE", "Action = \"s3:DeleteObject\", " + rule));
+                directory.resolve("state.conf"), text.replace("RULE", "Action = \"s3:DeleteObject\", " + rule));
         Settings settings = Settings.load("flare.declare.file = \"" + file + "\"");
 
         assertThatThrownBy(() -> new ConfiguredDeclaration(settings.declare(), Optional.empty(), List.of()))

@@ -122,7 +122,8 @@ public final class World {
                 Duration.ofMinutes(1),
                 returnAfter,
                 Duration.ofDays(1),
-                Duration.ofHours(1));
+                Duration.ofHours(1),
+                new ByteSize(0));
     }
 
     public MemoryNode node(int number) {
