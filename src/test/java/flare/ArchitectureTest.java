@@ -114,12 +114,16 @@ class ArchitectureTest {
 
     /** The other metadata subpackages have public classes only for each other. */
     @ArchTest
-    static final ArchRule METADATA_EXPOSES_ONLY_API_AND_PEER = noClasses()
+    static final ArchRule METADATA_EXPOSES_ONLY_ITS_ENTRY_POINTS = noClasses()
             .that()
             .resideOutsideOfPackage("flare.metadata..")
             .should()
             .dependOnClassesThat(resideInAPackage("flare.metadata..")
-                    .and(resideOutsideOf("flare.metadata", "flare.metadata.peer", "flare.metadata.backup"))
+                    .and(resideOutsideOf(
+                            "flare.metadata",
+                            "flare.metadata.peer",
+                            "flare.metadata.recovery",
+                            "flare.metadata.backup"))
                     .and(DescribedPredicate.not(simpleName("RaftTransport"))));
 
     /** Other packages use only the S3 endpoint's top-level package and the services that it is constructed with. */
@@ -167,7 +171,8 @@ class ArchitectureTest {
     @ArchTest
     static final ArchRule RATIS_IS_USED_ONLY_FOR_THE_LOG = noClasses()
             .that()
-            .resideOutsideOfPackages("flare.metadata.raft", "flare.metadata.group", "flare.metadata.files")
+            .resideOutsideOfPackages(
+                    "flare.metadata.raft", "flare.metadata.ratis", "flare.metadata.group", "flare.metadata.files")
             .and()
             .doNotHaveSimpleName("NativeTls")
             .should()
@@ -223,6 +228,7 @@ class ArchitectureTest {
             "flare.metadata.state",
             "flare.metadata.fsck",
             "flare.metadata.raft",
+            "flare.metadata.ratis",
             "flare.metadata.group",
             "flare.metadata.files");
 

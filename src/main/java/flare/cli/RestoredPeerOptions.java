@@ -4,7 +4,7 @@ import flare.cli.common.CommandFailedException;
 import flare.cli.common.ExitCode;
 import flare.config.InvalidSettingException;
 import flare.config.UncheckedSettings;
-import flare.metadata.peer.MetadataImport;
+import flare.metadata.recovery.MetadataImport;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;

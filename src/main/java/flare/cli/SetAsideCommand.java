@@ -2,7 +2,7 @@ package flare.cli;
 
 import flare.cli.common.CommandFailedException;
 import flare.cli.common.ExitCode;
-import flare.metadata.peer.StoppedDisks;
+import flare.metadata.recovery.StoppedDisks;
 import flare.util.io.IoReason;
 import java.io.IOException;
 import java.io.PrintWriter;

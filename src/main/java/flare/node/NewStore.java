@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
  * <p>A restored store also begins with one voter, and waits in the same way ({@link WorkerCursor#RESTORED_STORE}). It may
  * have lost disks, so it needs only the voters that its remaining disks allow.
  */
-final class NewStore {
+public final class NewStore {
 
     private static final Logger LOG = LoggerFactory.getLogger(NewStore.class);
     private static final String REPLICATING = "the metadata is still being replicated to the other disks";

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import flare.cli.FlareCommand;
 import flare.http.tls.NodeCertificate;
-import flare.metadata.files.RatisProperties;
 import flare.metadata.group.RaftTransport;
+import flare.metadata.ratis.RatisProperties;
 import flare.testing.FreePorts;
 import java.io.IOException;
 import java.net.URI;

@@ -32,7 +32,7 @@ public final class LogFiles {
 
     private static final Pattern SEGMENT = Pattern.compile("log_(?:inprogress_(\\d+)|(\\d+)-(\\d+))");
 
-    static final String CONFIGURATION = "raft-meta.conf";
+    public static final String CONFIGURATION = "raft-meta.conf";
 
     private static final Logger LOG = LoggerFactory.getLogger(LogFiles.class);
 

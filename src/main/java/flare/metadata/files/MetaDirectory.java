@@ -48,7 +48,7 @@ public final class MetaDirectory implements AutoCloseable {
 
     public static final String IDENTITY = "identity";
     static final String JOINING = "joining";
-    static final String LOCK = "lock";
+    public static final String LOCK = "lock";
     private static final String EXPECTED_INDEX = "expected-index";
     private static final String FORMAT = "flare-meta 1";
     private static final String ID = "(\\p{XDigit}{8}(?:-\\p{XDigit}{4}){3}-\\p{XDigit}{12})";
@@ -339,7 +339,7 @@ public final class MetaDirectory implements AutoCloseable {
         return current(root, identity);
     }
 
-    static Path current(Path root, Identity identity) {
+    public static Path current(Path root, Identity identity) {
         return root.resolve("raft").resolve(identity.group().toString()).resolve("current");
     }
 

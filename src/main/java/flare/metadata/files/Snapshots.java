@@ -236,7 +236,7 @@ public final class Snapshots implements StateMachineStorage {
         return latestInfo;
     }
 
-    /** Returns the plain path, because the one from {@link FormatGuard} contains "..". */
+    /** Returns the plain path, because the one from {@code FormatGuard} contains "..". */
     @Override
     public File getSnapshotDir() {
         return directory().toFile();

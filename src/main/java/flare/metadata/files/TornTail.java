@@ -35,10 +35,10 @@ import java.util.zip.CRC32C;
  * "RaftLog1"  (length:varint  entry  crc32c of both:4)*  zeros
  * </pre>
  */
-final class TornTail {
+public final class TornTail {
 
     private static final byte[] HEADER = "RaftLog1".getBytes(StandardCharsets.US_ASCII);
-    static final int MAX_ENTRIES_PER_SYNC = 128;
+    public static final int MAX_ENTRIES_PER_SYNC = 128;
 
     private static final int SECTOR = 512;
     private static final int MAX_LENGTH_BYTES = 5;

@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class VoteFile {
 
-    static final String NAME = "raft-meta";
+    public static final String NAME = "raft-meta";
 
     /**
      * Older versions store no base term, so the last term of the log counts too. The margin is therefore far larger
@@ -97,7 +97,7 @@ public final class VoteFile {
     }
 
     /** Writes a vote file with a term and no vote. */
-    static void write(Path file, long term) throws IOException {
+    public static void write(Path file, long term) throws IOException {
         DurableFiles.replace(file, ("term=" + term + "\nvotedFor=\n").getBytes(StandardCharsets.US_ASCII));
     }
 

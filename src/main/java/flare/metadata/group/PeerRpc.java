@@ -1,6 +1,6 @@
 package flare.metadata.group;
 
-import flare.metadata.files.RatisProperties;
+import flare.metadata.ratis.RatisProperties;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.UnknownHostException;

@@ -1,6 +1,13 @@
 package flare.metadata.group;
 
-import flare.metadata.files.RatisProperties;
+import flare.metadata.ratis.DurableReplies;
+import flare.metadata.ratis.PeerIdInterceptor;
+import flare.metadata.ratis.PreVotes;
+import flare.metadata.ratis.RatisProperties;
+import flare.metadata.ratis.RepeatedEntries;
+import flare.metadata.ratis.SnapshotInterceptor;
+import flare.metadata.ratis.VoteInterceptor;
+import flare.metadata.ratis.Voter;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -14,7 +21,6 @@ import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.grpc.GrpcConfigKeys;
 import org.apache.ratis.grpc.GrpcTlsConfig;
 import org.apache.ratis.grpc.GrpcUtil;
-import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.proto.grpc.AdminProtocolServiceGrpc.AdminProtocolServiceImplBase;
 import org.apache.ratis.proto.grpc.RaftClientProtocolServiceGrpc.RaftClientProtocolServiceImplBase;
 import org.apache.ratis.proto.grpc.RaftServerProtocolServiceGrpc.RaftServerProtocolServiceImplBase;
@@ -26,21 +32,6 @@ import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContext;
 
 /** The transport between Raft peers: plain TCP or mutual TLS. */
 public final class RaftTransport {
-
-    /** The peer's part in handling a request for its vote. */
-    public interface Voter {
-        /** Returns true if the peer must not respond. */
-        boolean abstains();
-
-        /** Returns the request that Ratis is to decide on. */
-        RequestVoteRequestProto adjust(RequestVoteRequestProto request);
-
-        /** Makes the last vote durable, or throws. */
-        void sync();
-
-        /** Returns true if the vote that Ratis has cast in this term is stored and cannot be overwritten by an older one. */
-        boolean confirm(long term);
-    }
 
     private final Optional<GrpcTlsConfig> tls;
 

@@ -5,6 +5,7 @@ import flare.metadata.files.FoundPeer;
 import flare.metadata.files.PeerRecord.Origin;
 import flare.metadata.files.RestoredGroup;
 import flare.metadata.files.StoppedPeer;
+import flare.metadata.recovery.Ownership;
 import flare.util.io.IoReason;
 import java.io.IOException;
 import java.nio.ByteBuffer;

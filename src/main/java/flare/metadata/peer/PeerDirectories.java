@@ -9,6 +9,8 @@ import flare.metadata.files.MetaDirectory;
 import flare.metadata.files.PeerRecord.Origin;
 import flare.metadata.files.RestoreRecord;
 import flare.metadata.files.StoppedPeer;
+import flare.metadata.recovery.Ownership;
+import flare.metadata.recovery.StoppedDisks;
 import flare.model.FlareException;
 import flare.util.DaemonThreads;
 import flare.util.io.DiskSet;

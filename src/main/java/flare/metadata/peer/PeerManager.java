@@ -12,6 +12,8 @@ import flare.metadata.group.VoterChanges;
 import flare.metadata.raft.GroupMembers;
 import flare.metadata.raft.RatisNode;
 import flare.metadata.raft.RemovedPeerException;
+import flare.metadata.recovery.Ownership;
+import flare.metadata.recovery.RetiredDirectories;
 import flare.model.FlareException;
 import flare.util.DaemonThreads;
 import java.io.Closeable;
@@ -39,24 +41,9 @@ import org.slf4j.LoggerFactory;
  */
 final class PeerManager implements Closeable {
 
-    private record Settled(List<String> members, List<String> voters, Set<String> running) {}
-
     private static final Logger LOG = LoggerFactory.getLogger(PeerManager.class);
-    private static final Duration PERIOD = Duration.ofSeconds(1);
-    private static final Duration BUSY_PERIOD = Duration.ofMillis(50);
-    /** The number of rounds that run at the short interval after each change. */
-    private static final int BUSY_ROUNDS = 40;
-    /** A settled group is checked this often, because checking it takes a request to every member. */
-    private static final Duration SETTLED_PERIOD = Duration.ofSeconds(10);
-
     private static final Duration READ_LIMIT = Duration.ofSeconds(5);
     private static final Duration CHANGE_LIMIT = Duration.ofMinutes(1);
-
-    /** How long to wait for a joining machine's next peer before reducing the number of voters. */
-    private static final Duration JOIN_GRACE = Duration.ofSeconds(30);
-
-    /** The minimum time between attempts to move the leader to a metadata directory. */
-    private static final Duration TRANSFER_INTERVAL = Duration.ofMinutes(10);
 
     private final Supplier<OpenPeer> serving;
     private final PeerSlots slots;
@@ -78,12 +65,7 @@ final class PeerManager implements Closeable {
     /** The peers that this process has started, or has tried to start. */
     private final Set<String> present = new HashSet<>();
 
-    private long changedNanos = System.nanoTime();
-    private long nextTransferNanos = System.nanoTime();
-    private Optional<Settled> settled = Optional.empty();
-    private long settledNanos;
-    private Set<String> seen = Set.of();
-    private int busyRounds = BUSY_ROUNDS;
+    private final PeerPace pace = new PeerPace(System::nanoTime);
 
     PeerManager(Supplier<OpenPeer> serving, PeerSlots slots, PeerStartup.Result startup, double reserve, Clock clock) {
         this.serving = serving;
@@ -119,13 +101,16 @@ final class PeerManager implements Closeable {
             while (!closed) {
                 try {
                     round();
+                    pace.succeeded();
                 } catch (ExecutionException | TimeoutException | IOException | FlareException e) {
+                    if (pace.failed()) {
+                        LOG.warn("Cannot manage the local Raft peers, retrying: {}", FlareException.rootMessage(e));
+                    }
                     LOG.debug("Cannot manage the local Raft peers now", e);
                 } catch (RuntimeException e) {
                     LOG.warn("Cannot manage the local Raft peers, retrying", e);
                 }
-                busyRounds = Math.max(0, busyRounds - 1);
-                Thread.sleep((busyRounds > 0 ? BUSY_PERIOD : PERIOD).toMillis());
+                Thread.sleep(pace.nextPause().toMillis());
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -190,11 +175,7 @@ final class PeerManager implements Closeable {
         Set<String> now = new HashSet<>(members.ids());
         members.voterIds().forEach(id -> now.add("voter " + id));
         states.forEach(slot -> now.add(slot.directory() + " " + slot.phase()));
-        if (!now.equals(seen)) {
-            busyRounds = BUSY_ROUNDS;
-            seen = now;
-            changedNanos = System.nanoTime();
-        }
+        pace.observe(now);
         states.stream()
                 .flatMap(slot -> slot.idle().stream())
                 .filter(found -> !found.isUnused() && Ownership.of(found, origin) == Ownership.FOREIGN)
@@ -250,7 +231,7 @@ final class PeerManager implements Closeable {
             return;
         }
         if ((awaitsDisks && plan.lacksOnlyUnseenVoters(present))
-                || (plan.retiresTooEarly() && System.nanoTime() - changedNanos < JOIN_GRACE.toNanos())) {
+                || (plan.retiresTooEarly() && pace.awaitsJoiningPeers())) {
             return;
         }
         // Remove dead members first, because that restores fault tolerance sooner than a new peer does.
@@ -280,23 +261,21 @@ final class PeerManager implements Closeable {
         Set<String> retiring = new HashSet<>(plan.retiring());
         retiring.retainAll(running);
         running.removeAll(retiring);
-        Optional<Settled> now = Optional.of(new Settled(members.ids(), members.voterIds(), running));
-        if (!now.equals(settled) || System.nanoTime() - settledNanos > SETTLED_PERIOD.toNanos()) {
-            settled = Optional.empty();
-            if (await(VoterChanges.step(node.peers(), launcher.process(), running, retiring), CHANGE_LIMIT)) {
-                settled = now;
-                settledNanos = System.nanoTime();
+        PeerPace.Group group = new PeerPace.Group(members.ids(), members.voterIds(), running);
+        if (pace.beginCheck(group)) {
+            if (!await(VoterChanges.step(node.peers(), launcher.process(), running, retiring), CHANGE_LIMIT)) {
+                return false;
             }
+            pace.settle(group);
         }
-        return settled.isPresent();
+        return true;
     }
 
     /** A local leader serves the reads of its process, so it should have the fastest disk. */
     private void moveLeader(RatisNode node, PeerPlan plan)
             throws ExecutionException, TimeoutException, InterruptedException {
         Optional<String> better = plan.betterLeader(node.peer());
-        if (better.isPresent() && node.condition().leads() && System.nanoTime() - nextTransferNanos >= 0) {
-            nextTransferNanos = System.nanoTime() + TRANSFER_INTERVAL.toNanos();
+        if (better.isPresent() && node.condition().leads() && pace.beginTransfer()) {
             await(node.peers().change(new RaftChange.Transfer(better)), CHANGE_LIMIT);
         }
     }

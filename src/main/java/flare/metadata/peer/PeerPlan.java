@@ -5,6 +5,7 @@ import flare.metadata.files.FoundPeer;
 import flare.metadata.files.PeerRecord.Origin;
 import flare.metadata.group.VoterPlan;
 import flare.metadata.raft.GroupMembers;
+import flare.metadata.recovery.Ownership;
 import flare.util.io.DiskSet.Disk;
 import java.util.Collections;
 import java.util.Comparator;

@@ -3,6 +3,8 @@ package flare.metadata.peer;
 import flare.metadata.files.FoundPeer;
 import flare.metadata.files.PeerRecord.Origin;
 import flare.metadata.raft.RemovedPeerException;
+import flare.metadata.recovery.Ownership;
+import flare.metadata.recovery.RetiredDirectories;
 import java.time.Clock;
 import java.util.HashSet;
 import java.util.List;

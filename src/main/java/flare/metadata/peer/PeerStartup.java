@@ -11,6 +11,7 @@ import flare.metadata.group.Membership;
 import flare.metadata.group.RaftMembers;
 import flare.metadata.raft.LocalGroup;
 import flare.metadata.raft.RatisNode;
+import flare.metadata.recovery.Ownership;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -5,6 +5,7 @@ import flare.metadata.codec.Envelope;
 import flare.metadata.codec.LogTime;
 import flare.metadata.codec.Outcome;
 import flare.metadata.files.StoppedPeer;
+import flare.metadata.recovery.OfflineExport;
 import flare.metadata.rows.Store;
 import flare.metadata.rows.StoreMemory;
 import flare.metadata.state.ReplicatedState.Position;

@@ -1,7 +1,7 @@
 package flare.metadata.raft;
 
 import flare.metadata.Unavailable;
-import flare.metadata.files.RatisProperties;
+import flare.metadata.ratis.RatisProperties;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;

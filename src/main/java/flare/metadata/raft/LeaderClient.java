@@ -1,7 +1,7 @@
 package flare.metadata.raft;
 
-import flare.metadata.files.RatisProperties;
 import flare.metadata.group.RaftTransport;
+import flare.metadata.ratis.RatisProperties;
 import flare.util.DaemonThreads;
 import java.io.Closeable;
 import java.io.IOException;

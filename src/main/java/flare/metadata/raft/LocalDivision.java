@@ -2,7 +2,9 @@ package flare.metadata.raft;
 
 import flare.metadata.RaftStatus;
 import flare.metadata.Unavailable;
-import flare.metadata.files.LogAppenders;
+import flare.metadata.ratis.ElectionThreads;
+import flare.metadata.ratis.LogAppenders;
+import flare.metadata.ratis.ReplicationWatch;
 import flare.model.FlareException;
 import java.io.IOException;
 import java.time.Duration;

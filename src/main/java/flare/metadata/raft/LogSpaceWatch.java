@@ -31,7 +31,7 @@ final class LogSpaceWatch {
     private final Path current;
     private final Path state;
     private final MetadataStateMachine stateMachine;
-    private final MetadataStateMachine.Host host;
+    private final StateMachineCallbacks host;
     private volatile LogUsage usage = LogUsage.UNKNOWN;
     private volatile Optional<Double> freeShare = Optional.empty();
     private volatile long freeMeasuredNanos = System.nanoTime();
@@ -44,7 +44,7 @@ final class LogSpaceWatch {
             Path state,
             LiveState live,
             MetadataStateMachine stateMachine,
-            MetadataStateMachine.Host host) {
+            StateMachineCallbacks host) {
         this.rules = new LogSpace(settings.reserve(), StoreMemory.orDefault(settings.stateWriteBuffer()));
         this.live = live;
         this.current = current;

@@ -2,14 +2,10 @@ package flare.metadata.raft;
 
 import flare.metadata.Command;
 import flare.metadata.ProvisionalGap;
-import flare.metadata.Query;
 import flare.metadata.codec.EntryCodec;
 import flare.metadata.codec.Envelope;
-import flare.metadata.codec.LogTime;
 import flare.metadata.codec.Outcome;
-import flare.metadata.codec.OutcomeCodec;
 import flare.metadata.files.LogGap;
-import flare.metadata.files.RatisProperties;
 import flare.metadata.files.Snapshots;
 import flare.metadata.raft.CommandLog.Committed;
 import flare.metadata.rows.DamagedStateException;
@@ -26,7 +22,6 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
@@ -42,7 +37,6 @@ import org.apache.ratis.statemachine.StateMachineStorage;
 import org.apache.ratis.statemachine.TransactionContext;
 import org.apache.ratis.statemachine.impl.BaseStateMachine;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
-import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 import org.apache.ratis.util.LifeCycle;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -58,82 +52,26 @@ import org.slf4j.event.Level;
  */
 final class MetadataStateMachine extends BaseStateMachine {
 
-    /** Callbacks to the peer that owns this state machine. */
-    interface Host {
-        /** Called after the Ratis directory is formatted or recovered, before the peer votes. */
-        void storageReady() throws IOException;
-
-        /**
-         * Called after the log is recovered. Throws if this peer must not vote with this log.
-         *
-         * @param current the Ratis directory that contains the log
-         * @param last the index of the last entry
-         */
-        void logRecovered(Path current, long last) throws IOException;
-
-        /**
-         * Called when a snapshot is due, because replaying the entries since the last one would slow down a restart.
-         */
-        void snapshotDue();
-
-        /** Returns false if files were lost, because a snapshot must not recreate a deleted directory. */
-        boolean allowsSnapshot() throws IOException;
-
-        /** Returns true if a follower still needs log entries that a snapshot would purge. */
-        boolean isFollowerCatchingUp();
-
-        /** Called on the log's thread before each sync. If this throws, the entries are not acknowledged. */
-        void beforeLogSync() throws IOException;
-
-        /** Called when a leader becomes known. On the leader itself, this precedes all of its requests. */
-        void leaderChanged(RaftPeerId leader);
-
-        /** Called when a configuration is applied, before its log entry can be purged. An error stops the peer. */
-        default void configurationApplied(LogEntryProto entry) throws IOException {}
-
-        /** Called after a change of the state or the leadership, except for a plain session renewal. */
-        default void changed() {}
-
-        /** Called after an entry that changed a change log, a subscription or a target. */
-        default void changeLogUpdated() {}
-
-        /** Returns the {@link ProposerId} of each current voter. */
-        List<Long> voters();
-
-        /** Called when Ratis closes the state machine, because the process is stopping or the peer was removed. */
-        void closed();
-
-        /** Handles a request from another peer. */
-        CompletableFuture<Message> handleQuery(Message request);
-
-        /** Called when the state can no longer be trusted. */
-        void failed(Throwable cause);
-
-        default boolean isStopping() {
-            return false;
-        }
-    }
-
     private static final Logger LOG = LoggerFactory.getLogger(MetadataStateMachine.class);
 
     private final LiveState live;
     private final LogClock clock;
-    private final Host host;
+    private final StateMachineCallbacks host;
     private final SnapshotPace pace;
     private final SnapshotTaker taker;
-    private final LateCalls lateCalls = new LateCalls(RatisProperties.REQUEST_TIMEOUT, System::nanoTime);
+    private final IncomingProposals proposals;
     private final Snapshots snapshots = new Snapshots();
     private final AppliedIndex applied = new AppliedIndex();
     private volatile long applyThreadId;
     private volatile boolean isTakingSnapshot;
-    private volatile boolean recordsGaps;
 
-    MetadataStateMachine(LiveState live, LogClock clock, SnapshotPace pace, Host host) {
+    MetadataStateMachine(LiveState live, LogClock clock, SnapshotPace pace, StateMachineCallbacks host) {
         this.live = live;
         this.clock = clock;
         this.pace = pace;
         this.host = host;
         this.taker = new SnapshotTaker(snapshots, host::snapshotDue);
+        this.proposals = new IncomingProposals(live, clock, host);
     }
 
     long appliedIndex() {
@@ -340,31 +278,9 @@ final class MetadataStateMachine extends BaseStateMachine {
         return host.handleQuery(request);
     }
 
-    /** Replaces the proposer's timestamp with the log time, and rejects proposals that are late or cannot be dated. */
     @Override
     public TransactionContext startTransaction(RaftClientRequest request) throws IOException {
-        byte[] proposed = request.getMessage().getContent().toByteArray();
-        clock.observe(ProposerId.of(request.getClientId()), EntryCodec.stampOf(proposed));
-        byte[] stamped = stamp(proposed);
-        TransactionContext transaction = TransactionContext.newBuilder()
-                .setStateMachine(this)
-                .setClientRequest(request)
-                .setLogData(UnsafeByteOperations.unsafeWrap(stamped))
-                .build();
-        if (lateCalls.isLate(request.getClientId(), request.getCallId())) {
-            transaction.setException(new IOException("The proposal arrived after its proposer had timed out"));
-        } else if (clock.awaitsClocks(host.voters(), live.state().stampMillis())) {
-            transaction.setException(new IOException("The leader does not know the clocks of a majority yet"));
-        }
-        return transaction;
-    }
-
-    private byte[] stamp(byte[] proposed) {
-        LogTime time = clock.now(host.voters(), live.state().stampMillis());
-        Optional<ProvisionalGap> gap =
-                recordsGaps ? Optional.empty() : live.state().query(new Query.GetProvisionalGap());
-        recordsGaps = gap.isEmpty();
-        return gap.isEmpty() ? EntryCodec.stamp(proposed, time) : EntryCodec.stamp(proposed, time, gap.orElseThrow());
+        return proposals.admit(this, request);
     }
 
     @Override
@@ -430,7 +346,8 @@ final class MetadataStateMachine extends BaseStateMachine {
             long added = entry.commands().stream()
                     .filter(each -> ProvisionalGap.isSavedBy(each.command()))
                     .count();
-            return new Reply(new Committed(position.index(), outcomes.subList(0, outcomes.size() - (int) added)));
+            return new AppliedReply(
+                    new Committed(position.index(), outcomes.subList(0, outcomes.size() - (int) added)));
         } catch (IOException | RuntimeException e) {
             throw fail(e);
         }
@@ -460,28 +377,5 @@ final class MetadataStateMachine extends BaseStateMachine {
 
     private static TermIndex termIndex(Position position) {
         return TermIndex.valueOf(position.term(), position.index());
-    }
-
-    /** The outcomes of an entry. They are serialized only if the proposer is another process. */
-    static final class Reply implements Message {
-        private final Committed committed;
-
-        private Reply(Committed committed) {
-            this.committed = committed;
-        }
-
-        Committed committed() {
-            return committed;
-        }
-
-        @Override
-        public ByteString getContent() {
-            return UnsafeByteOperations.unsafeWrap(OutcomeCodec.encodeAll(committed.outcomes()));
-        }
-
-        @Override
-        public int size() {
-            return 0;
-        }
     }
 }

@@ -1,12 +1,13 @@
 package flare.metadata.raft;
 
-import flare.metadata.files.LogAppenders;
 import flare.metadata.files.MetaDirectory;
 import flare.metadata.files.OpenPeerFiles;
 import flare.metadata.group.GroupAdmin;
 import flare.metadata.group.LeadershipTransfer;
 import flare.metadata.group.Membership;
 import flare.metadata.group.MembershipWatch;
+import flare.metadata.ratis.LogAppenders;
+import flare.metadata.ratis.ReplicationWatch;
 import flare.util.io.SpaceReserve;
 import java.io.Closeable;
 import java.io.IOException;

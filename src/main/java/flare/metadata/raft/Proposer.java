@@ -36,7 +36,7 @@ record Proposer(LocalDivision division, GroupCalls calls, LogClock clock, PeerFa
         if (!reply.isSuccess()) {
             throw Unavailable.because("The Raft leader did not accept the entry", reply.getException());
         }
-        if (reply.getMessage() instanceof MetadataStateMachine.Reply own) {
+        if (reply.getMessage() instanceof AppliedReply own) {
             return own.committed();
         }
         try {

@@ -2,7 +2,7 @@ package flare.metadata.raft;
 
 import flare.metadata.Query;
 import flare.metadata.codec.QueryCodec;
-import flare.metadata.files.RatisProperties;
+import flare.metadata.ratis.RatisProperties;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;

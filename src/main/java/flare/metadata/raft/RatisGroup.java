@@ -1,6 +1,6 @@
 package flare.metadata.raft;
 
-import flare.metadata.files.LogAppenders;
+import flare.metadata.ratis.LogAppenders;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;

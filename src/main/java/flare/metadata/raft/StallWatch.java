@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
  * Detects that the disk of a local peer hangs. A stalled leader steps down, and a peer whose log stays stalled fails.
  * It counts checks instead of measuring time, so that a pause of the whole process is not mistaken for a hang.
  */
-final class StallWatch implements Closeable {
+public final class StallWatch implements Closeable {
 
     /** @param leads true if the peer is the leader and other voters could take over */
     record Progress(boolean leads, long appended, long flushed, long committed, long applied) {}

@@ -5,7 +5,6 @@ import flare.metadata.ChangeSignal;
 import flare.metadata.PeerIds;
 import flare.metadata.Query;
 import flare.metadata.WorkerCursor;
-import flare.metadata.files.FormatGuard;
 import flare.metadata.files.MetaDirectory;
 import flare.metadata.files.StoredConfiguration;
 import flare.metadata.group.GroupAdmin;
@@ -13,6 +12,7 @@ import flare.metadata.group.GroupBeacon;
 import flare.metadata.group.LogReport;
 import flare.metadata.group.Membership;
 import flare.metadata.group.PeerLocation;
+import flare.metadata.ratis.FormatGuard;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -28,7 +28,7 @@ import org.apache.ratis.protocol.RaftPeerId;
  * Connects the state machine's callbacks to the other parts of a peer. Most parts need the Ratis server, which needs the
  * state machine, so they are looked up in the node when a callback arrives.
  */
-final class StateMachineHost implements MetadataStateMachine.Host {
+final class StateMachineHost implements StateMachineCallbacks {
 
     private final RatisNode node;
     private final Membership membership;

@@ -2,7 +2,9 @@ package flare.metadata.raft;
 
 import flare.metadata.files.MetaDirectory;
 import flare.metadata.files.VoteFile;
-import flare.metadata.group.RaftTransport;
+import flare.metadata.ratis.ElectionThreads;
+import flare.metadata.ratis.InterruptedChange;
+import flare.metadata.ratis.Voter;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -12,7 +14,7 @@ import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.protocol.RaftPeerId;
 
 /** Decides when the peer takes part in an election, and makes sure that it cannot forget a vote. */
-final class Votes implements RaftTransport.Voter {
+final class Votes implements Voter {
 
     private static final Duration ELECTION_END_LIMIT = Duration.ofSeconds(10);
 

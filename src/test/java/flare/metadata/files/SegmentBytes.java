@@ -15,9 +15,9 @@ import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.thirdparty.com.google.protobuf.CodedInputStream;
 
 /** Encodes and parses log segment entries in the format of Ratis 3.3.0. */
-final class SegmentBytes {
+public final class SegmentBytes {
 
-    static final byte[] HEADER = "RaftLog1".getBytes(StandardCharsets.US_ASCII);
+    public static final byte[] HEADER = "RaftLog1".getBytes(StandardCharsets.US_ASCII);
 
     private SegmentBytes() {}
 
@@ -29,7 +29,7 @@ final class SegmentBytes {
                 .build());
     }
 
-    static byte[] entry(LogEntryProto entry) {
+    public static byte[] entry(LogEntryProto entry) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         try {
             entry.writeDelimitedTo(bytes);

@@ -9,6 +9,7 @@ import flare.metadata.files.PeerRecord.Origin;
 import flare.metadata.files.RestoreRecord;
 import flare.metadata.files.RestoredGroup;
 import flare.metadata.group.RaftMembers.Member;
+import flare.metadata.recovery.RetiredDirectories;
 import flare.testing.FreePorts;
 import flare.util.io.DiskSet.Disk;
 import java.nio.file.Files;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import flare.metadata.backup.BackupHeader;
 import flare.metadata.codec.EntryCodec;
+import flare.metadata.recovery.MetadataImport;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;

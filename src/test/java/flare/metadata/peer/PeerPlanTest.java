@@ -10,6 +10,7 @@ import flare.metadata.files.PeerRecord;
 import flare.metadata.files.PeerRecord.Origin;
 import flare.metadata.group.RaftMembers.Member;
 import flare.metadata.raft.GroupMembers;
+import flare.metadata.recovery.Ownership;
 import flare.util.io.DiskSet.Disk;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -9,6 +9,7 @@ import flare.metadata.files.PeerRecord;
 import flare.metadata.files.PeerRecord.Origin;
 import flare.metadata.files.RestoreRecord;
 import flare.metadata.files.RestoredGroup;
+import flare.metadata.recovery.RetiredDirectories;
 import flare.testing.ManualDisks;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -11,6 +11,8 @@ import flare.metadata.files.PeerRecord;
 import flare.metadata.files.PeerRecord.Origin;
 import flare.metadata.files.RestoreRecord;
 import flare.metadata.files.RestoredGroup;
+import flare.metadata.recovery.MetadataRecovery;
+import flare.metadata.recovery.StoppedDisks;
 import flare.metadata.state.ReplicatedState.Position;
 import java.io.IOException;
 import java.io.PrintWriter;

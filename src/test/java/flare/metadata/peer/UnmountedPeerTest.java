@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import flare.metadata.files.MetaDirectory;
-import flare.metadata.files.SnapshotRemains;
+import flare.metadata.ratis.SnapshotRemains;
 import flare.metadata.rows.Store;
 import flare.metadata.rows.StoreMemory;
 import java.io.IOException;

@@ -3,8 +3,8 @@ package flare.metadata.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import flare.metadata.files.RatisProperties;
 import flare.metadata.group.RaftTransport;
+import flare.metadata.ratis.RatisProperties;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;

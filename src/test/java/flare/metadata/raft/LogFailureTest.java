@@ -30,7 +30,7 @@ class LogFailureTest {
                 new LiveState(directory, LedgerState::open),
                 new LogClock(0, Clock.systemUTC(), System::nanoTime),
                 new SnapshotPace(Long.MAX_VALUE, Long.MAX_VALUE, System::nanoTime),
-                new MetadataStateMachine.Host() {
+                new StateMachineCallbacks() {
                     @Override
                     public void beforeLogSync() {}
 

@@ -1,0 +1,67 @@
+package flare.node.startup;
+
+import flare.StartFailedException;
+import flare.config.Settings;
+import flare.metadata.Command;
+import flare.metadata.Metadata;
+import flare.metadata.Query;
+import flare.metadata.StartupWrites;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * Remembers that a store has run with root credentials, so that a start without them is refused. The flag is
+ * the pause flag of a worker that does not exist. Every feature level can store it, and older versions ignore it.
+ */
+public final class RootCredentialsFlag {
+
+    public static final String UPGRADE_WARNING =
+            "this store runs without root credentials, so every local program and every"
+                    + " client of a local proxy has full access. The previous version did not record whether it had credentials."
+                    + " If it had, restart with FLARE_ROOT_ACCESS_KEY and FLARE_ROOT_SECRET_KEY";
+
+    static final String NAME = "root-credentials";
+
+    /** A flag that is set once the operator has removed the credentials, after which their traces are ignored. */
+    private static final String REMOVED = "root-credentials-removed";
+
+    private RootCredentialsFlag() {}
+
+    /** Sets the flag if the store has or had credentials. Fails the start if it had them, but this process has none. */
+    public static void recordOrRequire(
+            boolean isSet, Settings settings, Metadata metadata, Set<UUID> ownNodes, StartupWrites writes) {
+        if (settings.s3().hasCredentials()) {
+            if (!isSet) {
+                writes.submit("record that this store has root credentials", () -> set(metadata, NAME, true));
+            }
+            return;
+        }
+        Set<UUID> boundNodes = settings.node().advertise().isEmpty() ? ownNodes : Set.of();
+        if (isSet || (!wereRemoved(metadata) && new CredentialTraces(metadata, boundNodes).exist())) {
+            throw StartFailedException.misconfigured(
+                    "This store has root credentials, but none are set, so every program on this machine would have"
+                            + " full access. Set FLARE_ROOT_ACCESS_KEY and FLARE_ROOT_SECRET_KEY, or MINIO_ROOT_USER and"
+                            + " MINIO_ROOT_PASSWORD, to the old or to new values. To open the store on purpose, start"
+                            + " it once with 'flare server --remove-credentials'.",
+                    null);
+        }
+    }
+
+    public static void remove(Metadata metadata, StartupWrites writes) {
+        writes.submit(
+                "record that this store has no root credentials",
+                () -> set(metadata, REMOVED, true).thenCompose(done -> set(metadata, NAME, false)));
+    }
+
+    private static boolean wereRemoved(Metadata metadata) {
+        return StartupRequests.READS
+                .retry(() -> metadata.read(new Query.GetWorker(REMOVED)))
+                .paused();
+    }
+
+    private static CompletionStage<Command.Done> set(Metadata metadata, String flag, boolean value) {
+        return metadata.submit(
+                new Command.ControlWorker(flag, value ? Command.WorkerAction.PAUSE : Command.WorkerAction.RESUME));
+    }
+}
