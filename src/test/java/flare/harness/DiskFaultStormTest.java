@@ -36,6 +36,7 @@ class DiskFaultStormTest {
     private static final int WRITERS = 4;
     private static final int[] SIZES = Writers.sizesAround(256 * 1024);
     private static final int WRITES_PER_ROUND = 50;
+    private static final int ROUNDS_PER_OVERWRITE = 10;
     private static final int LONGEST_FAULT_MILLIS = 6_000;
     private static final int JITTER_MILLIS = 200;
     private static final Duration WITHOUT_RESTART = Duration.ofSeconds(10);
@@ -92,8 +93,10 @@ class DiskFaultStormTest {
                         .ignoreExceptionsInstanceOf(IOException.class)
                         .until(() -> KillStormTest.verifyAll(ledger, client), Objects::nonNull);
                 assertThat(wrong).as(round).isEmpty();
-                if (nearlyFull) {
+                if (rounds % ROUNDS_PER_OVERWRITE == 1) {
                     NearlyFullDisks.overwriteMoreThanFits(client);
+                }
+                if (nearlyFull) {
                     space.release();
                 }
             }
