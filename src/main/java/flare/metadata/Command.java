@@ -33,6 +33,7 @@ import flare.model.layout.ChunkRecord;
 import flare.model.layout.CodingPolicy;
 import flare.model.lifecycle.LifecycleRules;
 import flare.model.replica.Replica;
+import flare.model.setting.SettingCondition;
 import flare.model.user.AccessCredentials;
 import flare.model.user.PolicyName;
 import flare.model.user.UserProfile;
@@ -67,6 +68,17 @@ public sealed interface Command<R> {
 
     /** The supertype of the commands that {@link HistoryCommand} declares. */
     sealed interface History<R> extends Command<R> permits HistoryCommand {}
+
+    /**
+     * Applies a command if a setting is unchanged, and fails with PRECONDITION_FAILED otherwise. Below
+     * {@link FeatureLevel#CONDITIONAL_SETTINGS}, the command is submitted without the condition.
+     */
+    record Conditional(SettingCondition condition, Command<Done> command) implements Command<Done> {
+
+        public static Command<Done> of(Optional<SettingCondition> condition, Command<Done> command) {
+            return condition.isPresent() ? new Conditional(condition.get(), command) : command;
+        }
+    }
 
     // ---- cluster ----------------------------------------------------------------------------------------------------
 
@@ -268,16 +280,7 @@ public sealed interface Command<R> {
         }
     }
 
-    /**
-     * @param expected fails the command with CONFLICT unless the bucket has this document. It is ignored below
-     *     {@link FeatureLevel#CONDITIONAL_DOCUMENTS}.
-     */
-    record SetDocument(BucketId bucket, DocumentKind kind, Optional<Document> document, Optional<Document> expected)
-            implements Command<Done> {
-        public SetDocument(BucketId bucket, DocumentKind kind, Optional<Document> document) {
-            this(bucket, kind, document, Optional.empty());
-        }
-    }
+    record SetDocument(BucketId bucket, DocumentKind kind, Optional<Document> document) implements Command<Done> {}
 
     /**
      * Atomically stores a new version of {@code key}. Like every conditional command, it fails with PRECONDITION_FAILED

@@ -23,7 +23,7 @@ import java.util.stream.Collectors;
  * It also adds SSE-KMS, renames, sequencers that follow the time, buckets that drop leading slashes, conditional changes of rules,
  * source stamps on delete markers, bucket history and forks. Level 13 adds the gaps in the log time, the grants of
  * declarations, the rules and checks of restores, lifecycle rules that keep more than 100 versions, and key shares.
- * It also adds announced version ids, conditional changes of documents, earlier notification rules, targets for root's buckets,
+ * It also adds announced version ids, conditional changes of settings, earlier notification rules, targets for root's buckets,
  * the settings of deleted buckets, and the condition key {@code flare:AllowedByUserPolicy}.
  */
 public final class FeatureLevel {
@@ -94,8 +94,8 @@ public final class FeatureLevel {
     /** The level from which the grants of declarations are recorded. */
     public static final int DECLARED_GRANTS = 13;
 
-    /** The level from which a change of a bucket's document can require the stored one. */
-    public static final int CONDITIONAL_DOCUMENTS = 13;
+    /** The level that {@link Command.Conditional} requires. */
+    public static final int CONDITIONAL_SETTINGS = 13;
 
     /** The level from which waiting events keep the notification rules of their time. */
     public static final int EARLIER_RULES = 13;

@@ -26,6 +26,7 @@ import flare.model.layout.Coding;
 import flare.model.layout.Stripe;
 import flare.model.lifecycle.LifecycleDays;
 import flare.model.lifecycle.LifecycleRules;
+import flare.model.setting.SettingRef;
 import flare.model.user.GroupInfo;
 import flare.model.user.GroupName;
 import flare.model.user.NamedPolicy;
@@ -120,6 +121,12 @@ public sealed interface Query<R> {
     record FindWriteTarget(BucketName name) implements Query<Optional<WriteTarget>> {}
 
     record GetBucket(BucketName name) implements Query<Optional<BucketInfo>> {}
+
+    /** Lists all buckets in name order. Unlike {@link ListBuckets}, it includes their documents. */
+    record ListBucketDocuments(String after, int limit) implements Query<BucketPage> {}
+
+    /** Returns the ETag for a {@link Command.Conditional}, or empty if the setting is not stored. */
+    record GetSettingEtag(SettingRef setting) implements Query<Optional<String>> {}
 
     /** Returns the bucket's lifecycle rules, if it has any. Fails with NO_SUCH_BUCKET. */
     record GetLifecycle(BucketId bucket) implements Query<Optional<NumberedRules>> {}

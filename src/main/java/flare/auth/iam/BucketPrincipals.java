@@ -12,6 +12,8 @@ import flare.model.BucketName;
 import flare.model.CanonicalId;
 import flare.model.Fault;
 import flare.model.FlareException;
+import flare.model.setting.SettingCondition;
+import flare.model.setting.SettingRef;
 import flare.model.user.UserInfo;
 import flare.model.user.UserName;
 import flare.util.Json;
@@ -69,7 +71,7 @@ record BucketPrincipals(IdentityStore store) {
                         found -> found.map(info -> rewrite(info, name, holder)).orElseGet(CompletableFuture::allOf))
                 .exceptionallyCompose(failure -> attempt < MAX_ATTEMPTS
                                 && FlareException.unwrap(failure) instanceof FlareException known
-                                && known.fault() == Fault.CONFLICT
+                                && known.fault() == Fault.PRECONDITION_FAILED
                         ? update(bucket, name, holder, attempt + 1)
                         : CompletableFuture.failedStage(failure));
     }
@@ -83,14 +85,15 @@ record BucketPrincipals(IdentityStore store) {
         if (bound.isEmpty()) {
             return CompletableFuture.allOf();
         }
+        SettingRef policy =
+                new SettingRef(SettingRef.Kind.DOCUMENT, bucket.name().value(), BucketInfo.DocumentKind.POLICY.name());
         // The policy was read first, so it cannot be meant for a user whom another node has created in the meantime.
         return store.read(new Query.FindUser(name))
                 .thenCompose(current -> current.map(UserInfo::id).equals(holder)
-                        ? store.submit(new Command.SetDocument(
-                                bucket.id(),
-                                BucketInfo.DocumentKind.POLICY,
-                                bound.map(Document::new),
-                                stored.map(Document::new)))
+                        ? store.submit(new Command.Conditional(
+                                new SettingCondition(policy, stored.map(SettingCondition::etagOf)),
+                                new Command.SetDocument(
+                                        bucket.id(), BucketInfo.DocumentKind.POLICY, bound.map(Document::new))))
                         : CompletableFuture.allOf());
     }
 

@@ -3,17 +3,22 @@ package flare.metadata.codec;
 import flare.metadata.Command;
 import flare.metadata.FeatureLevel;
 import flare.metadata.codec.CommandSpec.Trait;
+import flare.metadata.wire.ConditionalOrder;
 import flare.metadata.wire.CreateBucketOrder;
 import flare.metadata.wire.DocumentValue;
 import flare.metadata.wire.Operation;
 import flare.metadata.wire.Operation.CommandCase;
 import flare.metadata.wire.SetDocumentOrder;
+import flare.metadata.wire.SettingConditionValue;
+import flare.metadata.wire.SettingRefValue;
 import flare.model.BucketInfo.Document;
 import flare.model.BucketInfo.DocumentKind;
 import flare.model.BucketName;
 import flare.model.Fault;
 import flare.model.FlareException;
 import flare.model.encryption.BucketEncryption;
+import flare.model.setting.SettingCondition;
+import flare.model.setting.SettingRef;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -74,12 +79,19 @@ final class BucketSpecs {
                             BucketSpecs::write,
                             from -> read(from.getSetDocument()))
                     .checked(set -> set.document().ifPresent(document -> check(set.kind(), document)))
-                    .since(set -> set.expected().isPresent()
-                            ? FeatureLevel.CONDITIONAL_DOCUMENTS
-                            : set.document()
-                                    .map(document -> level(set.kind(), document))
-                                    .orElse(set.kind().since()))
-                    .withFallback(set -> new Command.SetDocument(set.bucket(), set.kind(), set.document())));
+                    .since(set -> set.document()
+                            .map(document -> level(set.kind(), document))
+                            .orElse(set.kind().since())),
+            CommandSpec.of(
+                            Command.Conditional.class,
+                            CommandCase.CONDITIONAL,
+                            BucketSpecs::write,
+                            from -> read(from.getConditional()))
+                    .checked(conditional ->
+                            CommandSpecs.of(conditional.command()).check(conditional.command()))
+                    .since(conditional -> Math.max(
+                            FeatureLevel.CONDITIONAL_SETTINGS,
+                            CommandSpecs.of(conditional.command()).level(conditional.command()))));
 
     private BucketSpecs() {}
 
@@ -153,14 +165,36 @@ final class BucketSpecs {
                 .setBucket(set.bucket().value())
                 .setKind(set.kind().name());
         set.document().ifPresent(document -> message.setDocument(ByteString.copyFrom(document.bytes())));
-        set.expected().ifPresent(document -> message.setExpected(ByteString.copyFrom(document.bytes())));
     }
 
     private static Command.SetDocument read(SetDocumentOrder set) throws MalformedEntryException {
         return new Command.SetDocument(
                 Field.bucket(set.getBucket()),
                 DocumentKind.valueOf(set.getKind()),
-                set.hasDocument() ? Optional.of(new Document(set.getDocument().toByteArray())) : Optional.empty(),
-                set.hasExpected() ? Optional.of(new Document(set.getExpected().toByteArray())) : Optional.empty());
+                set.hasDocument() ? Optional.of(new Document(set.getDocument().toByteArray())) : Optional.empty());
+    }
+
+    private static void write(Command.Conditional conditional, Operation.Builder to) {
+        ConditionalOrder.Builder message = to.getConditionalBuilder();
+        SettingRef setting = conditional.condition().setting();
+        message.getConditionBuilder()
+                .getSettingBuilder()
+                .setKind(setting.kind().name())
+                .setSubject(setting.subject())
+                .setPart(setting.part());
+        conditional.condition().etag().ifPresent(message.getConditionBuilder()::setEtag);
+        CommandSpecs.of(conditional.command()).write(conditional.command(), message.getOperationBuilder());
+    }
+
+    @SuppressWarnings("unchecked") // The result type of a command is not encoded.
+    private static Command.Conditional read(ConditionalOrder message) throws MalformedEntryException {
+        SettingConditionValue condition = message.getCondition();
+        SettingRefValue setting = condition.getSetting();
+        return new Command.Conditional(
+                new SettingCondition(
+                        new SettingRef(
+                                SettingRef.Kind.valueOf(setting.getKind()), setting.getSubject(), setting.getPart()),
+                        condition.hasEtag() ? Optional.of(condition.getEtag()) : Optional.empty()),
+                (Command<Command.Done>) CommandSpecs.read(message.getOperation()));
     }
 }

@@ -2,6 +2,7 @@ package flare.metadata.peer;
 
 import flare.metadata.ChangeCommand;
 import flare.metadata.Command;
+import flare.metadata.FeatureLevel;
 import flare.metadata.Unavailable;
 import flare.metadata.codec.CommandSpec;
 import flare.metadata.codec.CommandSpec.Trait;
@@ -44,7 +45,7 @@ final class CommandGate {
                 rejectIfFilesLost();
             }
             Command<R> allowed = allowed(command);
-            Command<?> effective = allowed instanceof ChangeCommand.WithCause<?> with ? with.command() : allowed;
+            Command<?> effective = unwrap(allowed);
             if (CommandSpecs.of(effective).is(Trait.GROWS) || growsHistoryOnFullDisk(effective)) {
                 rejectIfDiskFull();
             }
@@ -98,12 +99,23 @@ final class CommandGate {
     }
 
     /** Adapts the command to the cluster's feature level, because an unknown command stops an older peer. */
+    @SuppressWarnings("unchecked") // A conditional command has the result type of the command that it wraps.
     private <R> Command<R> allowed(Command<R> command) {
         CommandSpec<R, ?> spec = CommandSpecs.of(command);
         if (spec.level(command) > featureLevel) {
             featureLevel = peers.serving().featureLevel().orElse(featureLevel);
         }
+        if (command instanceof Command.Conditional conditional && featureLevel < FeatureLevel.CONDITIONAL_SETTINGS) {
+            return allowed((Command<R>) conditional.command());
+        }
         return spec.allowedAt(featureLevel, command);
+    }
+
+    private static Command<?> unwrap(Command<?> command) {
+        if (command instanceof Command.Conditional conditional) {
+            return conditional.command();
+        }
+        return command instanceof ChangeCommand.WithCause<?> with ? with.command() : command;
     }
 
     Optional<String> shortage() {

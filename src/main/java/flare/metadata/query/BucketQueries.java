@@ -23,6 +23,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Runs queries about buckets on one snapshot. */
@@ -32,7 +33,11 @@ final class BucketQueries {
             .onQuery(Query.FindBucket.class, (queries, query) -> queries.find(query.name()))
             .onQuery(Query.FindWriteTarget.class, (queries, query) -> queries.writeTarget(query.name()))
             .onQuery(Query.GetBucket.class, (queries, query) -> queries.get(query.name()))
-            .onQuery(Query.ListBuckets.class, BucketQueries::list);
+            .onQuery(Query.ListBuckets.class, (queries, query) -> queries.list(query, false))
+            .onQuery(
+                    Query.ListBucketDocuments.class,
+                    (queries, query) ->
+                            queries.list(new Query.ListBuckets(Set.of(), "", query.after(), query.limit()), true));
 
     private final RowReader rows;
 
@@ -60,7 +65,7 @@ final class BucketQueries {
     }
 
     /** Scans the name index for the prefix, and reads a bucket's row only if the bucket is part of the result. */
-    Query.BucketPage list(Query.ListBuckets list) {
+    Query.BucketPage list(Query.ListBuckets list, boolean withDocuments) {
         CopyQueries.checkLimit(list.limit());
         byte[] prefix = Keys.name(list.prefix());
         byte[] following = Keys.after(Keys.name(list.after()));
@@ -81,7 +86,7 @@ final class BucketQueries {
                     String last = found.get(found.size() - 1).name().value();
                     return new Query.BucketPage(found, Optional.of(last));
                 }
-                found.add(info(existing(new BucketId(ByteBuffer.wrap(value).getLong())), false));
+                found.add(info(existing(new BucketId(ByteBuffer.wrap(value).getLong())), withDocuments));
             }
         }
         return new Query.BucketPage(found, Optional.empty());

@@ -18,6 +18,7 @@ import flare.metadata.rows.MetaRows;
 import flare.metadata.rows.RowReader;
 import flare.metadata.rows.RowScan;
 import flare.metadata.rows.SessionIds;
+import flare.metadata.rows.SettingRows;
 import flare.metadata.rows.StripeRows;
 import flare.metadata.rows.UploadRows;
 import flare.metadata.rows.VersionRows;
@@ -85,6 +86,9 @@ public final class StateQueries {
             .onQuery(
                     Query.GetLifecycle.class,
                     (queries, query) -> queries.lifecycles.rules(queries.bucket(query.bucket())))
+            .onQuery(
+                    Query.GetSettingEtag.class,
+                    (queries, query) -> SettingRows.ofSnapshot(queries.rows).etag(query.setting()))
             .onQuery(Query.GetCluster.class, (queries, query) -> queries.cluster())
             .onQuery(Query.GetTimeGaps.class, (queries, query) -> MetaRows.knownGaps(queries.rows))
             .onQuery(Query.GetProvisionalGap.class, (queries, query) -> MetaRows.provisionalGap(queries.rows))

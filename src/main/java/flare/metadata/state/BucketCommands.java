@@ -21,7 +21,6 @@ import flare.model.VersionLock;
 import flare.model.VersionLock.Retention;
 import java.nio.ByteBuffer;
 import java.time.Instant;
-import java.util.Arrays;
 import java.util.Optional;
 import java.util.TreeSet;
 
@@ -115,12 +114,6 @@ final class BucketCommands {
         BucketRow.Builder bucket = get(set.bucket());
         String kind = set.kind().name();
         byte[] key = Keys.document(set.bucket(), kind);
-        set.expected()
-                .ifPresent(expected -> ApplyContext.require(
-                        Arrays.equals(expected.bytes(), batch.get(Family.DOCUMENT, key)),
-                        Fault.CONFLICT,
-                        () -> "Another client has changed bucket " + bucket.getName()
-                                + " at the same time. Try again"));
         TreeSet<String> kinds = new TreeSet<>(bucket.getDocumentsList());
         if (set.document().isPresent()) {
             kinds.add(kind);

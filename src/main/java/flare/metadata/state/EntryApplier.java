@@ -7,8 +7,10 @@ import flare.metadata.HandlerTable;
 import flare.metadata.codec.CommandSpecs;
 import flare.metadata.codec.Envelope;
 import flare.metadata.codec.Outcome;
+import flare.metadata.rows.SettingRows;
 import flare.model.Fault;
 import flare.model.FlareException;
+import flare.model.setting.SettingCondition;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -40,6 +42,7 @@ final class EntryApplier {
             .onAll(ChangeLogCommands.HANDLERS, applier -> new ChangeLogCommands(applier.entry, applier.buckets))
             .onAll(SubscriptionCommands.HANDLERS, applier -> new SubscriptionCommands(applier.entry))
             .onWrapper(ChangeCommand.WithCause.class, with -> with.command())
+            .on(Command.Conditional.class, EntryApplier::applyConditional)
             .onAll(HistoryCommands.HANDLERS, applier -> new HistoryCommands(applier.entry, applier.buckets))
             .onAll(HistoryJobs.HANDLERS, applier -> new HistoryJobs(applier.entry, applier.buckets, applier.objects))
             .onAll(KeyCommands.HANDLERS, applier -> applier.keys)
@@ -116,6 +119,18 @@ final class EntryApplier {
         } catch (FlareException failure) {
             return rejection(failure);
         }
+    }
+
+    private Command.Done applyConditional(Command.Conditional conditional) {
+        SettingCondition condition = conditional.condition();
+        ApplyContext.require(
+                SettingRows.ofBatch(entry.batch()).etag(condition.setting()).equals(condition.etag()),
+                Fault.PRECONDITION_FAILED,
+                () -> "Another client has changed the settings of "
+                        + condition.setting().subject() + " at the same time");
+        entry.setCommand(conditional.command());
+        HANDLERS.handle(conditional.command(), this);
+        return new Command.Done();
     }
 
     /** Converts the failure to an outcome, using a fault that is known at the cluster's feature level. */

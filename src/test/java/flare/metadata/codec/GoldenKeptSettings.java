@@ -9,6 +9,8 @@ import flare.model.BucketId;
 import flare.model.BucketInfo.Document;
 import flare.model.BucketInfo.DocumentKind;
 import flare.model.BucketName;
+import flare.model.setting.SettingCondition;
+import flare.model.setting.SettingRef;
 import flare.model.target.Target;
 import flare.model.target.TargetKind;
 import flare.model.target.TargetName;
@@ -40,7 +42,11 @@ final class GoldenKeptSettings {
                 new HistoryCommand.SetHistory(bucket, Duration.ofDays(1), Optional.empty(), false),
                 new Command.SetVersioning(bucket, true),
                 new Command.SetDocument(bucket, DocumentKind.POLICY, policy("Allow")),
-                new Command.SetDocument(bucket, DocumentKind.POLICY, policy("Deny"), policy("Allow")),
+                new Command.Conditional(
+                        new SettingCondition(
+                                new SettingRef(SettingRef.Kind.DOCUMENT, "kept", DocumentKind.POLICY.name()),
+                                policy("Allow").map(Document::bytes).map(SettingCondition::etagOf)),
+                        new Command.SetDocument(bucket, DocumentKind.POLICY, policy("Deny"))),
                 new Command.DeleteBucket(bucket),
                 new ChangeCommand.SetTarget(
                         new Target(new TargetName("hook"), TargetKind.WEBHOOK, Map.of(), Map.of(), Set.of(), Set.of()),

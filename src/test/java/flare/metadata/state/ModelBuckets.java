@@ -2,12 +2,14 @@ package flare.metadata.state;
 
 import flare.metadata.Command;
 import flare.model.BucketId;
+import flare.model.BucketInfo.DocumentKind;
 import flare.model.BucketInfo.Versioning;
 import flare.model.BucketLock;
 import flare.model.BucketName;
 import flare.model.Fault;
 import flare.model.FlareException;
-import java.util.Objects;
+import flare.model.setting.SettingCondition;
+import flare.model.setting.SettingRef;
 import java.util.Optional;
 import java.util.TreeMap;
 
@@ -59,12 +61,18 @@ final class ModelBuckets {
 
     Command.Done setDocument(Command.SetDocument set) {
         ModelBucket bucket = get(set.bucket());
-        set.expected()
-                .ifPresent(expected -> ModelEntry.require(
-                        Objects.equals(expected, bucket.documents.get(set.kind())), Fault.CONFLICT, "changed"));
         bucket.documents.remove(set.kind());
         set.document().ifPresent(document -> bucket.documents.put(set.kind(), document));
         return new Command.Done();
+    }
+
+    /** The model has ETags only for documents, because the others depend on the encoding of rows. */
+    Optional<String> etag(SettingRef setting) {
+        return Optional.of(setting)
+                .filter(any -> setting.kind() == SettingRef.Kind.DOCUMENT)
+                .flatMap(any -> named(new BucketName(setting.subject())))
+                .map(bucket -> bucket.documents.get(DocumentKind.valueOf(setting.part())))
+                .map(document -> SettingCondition.etagOf(document.bytes()));
     }
 
     ModelBucket get(BucketId id) {

@@ -87,7 +87,11 @@ final class ModelQueries {
         } else if (query instanceof Query.GetBucket get) {
             return state.buckets.named(get.name()).map(bucket -> bucket.info(true));
         } else if (query instanceof Query.ListBuckets list) {
-            return buckets(list);
+            return buckets(list, false);
+        } else if (query instanceof Query.ListBucketDocuments list) {
+            return buckets(new Query.ListBuckets(Set.of(), "", list.after(), list.limit()), true);
+        } else if (query instanceof Query.GetSettingEtag get) {
+            return state.buckets.etag(get.setting());
         } else if (query instanceof Query.ListVersions list) {
             return listings.versions(list);
         } else if (query instanceof Query.StatUpload stat) {
@@ -315,12 +319,12 @@ final class ModelQueries {
                 repairQueue().count());
     }
 
-    private Query.BucketPage buckets(Query.ListBuckets list) {
+    private Query.BucketPage buckets(Query.ListBuckets list, boolean withDocuments) {
         List<BucketInfo> following = state.buckets.all.values().stream()
                 .filter(bucket -> list.owners().isEmpty() || list.owners().contains(bucket.owner))
                 .filter(bucket -> bucket.name.value().startsWith(list.prefix()))
                 .filter(bucket -> bucket.name.value().compareTo(list.after()) > 0)
-                .map(bucket -> bucket.info(false))
+                .map(bucket -> bucket.info(withDocuments))
                 .sorted(Comparator.comparing(bucket -> bucket.name().value()))
                 .toList();
         List<BucketInfo> page = following.stream().limit(list.limit()).toList();

@@ -9,8 +9,10 @@ import flare.metadata.codec.Envelope;
 import flare.metadata.codec.LogTime;
 import flare.metadata.codec.Outcome;
 import flare.metadata.state.ModelCopies.Copy;
+import flare.model.Fault;
 import flare.model.FlareException;
 import flare.model.change.Purpose;
+import flare.model.setting.SettingCondition;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -111,7 +113,12 @@ public final class ModelState implements ReplicatedState {
     }
 
     private Object execute(Command<?> command) {
-        if (command instanceof Command.CreateBucket create) {
+        if (command instanceof Command.Conditional conditional) {
+            SettingCondition condition = conditional.condition();
+            ModelEntry.require(
+                    buckets.etag(condition.setting()).equals(condition.etag()), Fault.PRECONDITION_FAILED, "changed");
+            return execute(conditional.command());
+        } else if (command instanceof Command.CreateBucket create) {
             return buckets.create(create);
         } else if (command instanceof Command.DeleteBucket delete) {
             return buckets.delete(delete);

@@ -23,6 +23,8 @@ import flare.model.UploadRef;
 import flare.model.VersionId;
 import flare.model.WriteCondition;
 import flare.model.layout.ChunkRecord;
+import flare.model.setting.SettingCondition;
+import flare.model.setting.SettingRef;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -158,11 +160,25 @@ public final class RandomCommands {
                                         random.nextBoolean() ? Optional.of(1L + random.nextInt(6)) : Optional.empty()));
             case 3 -> new Command.SetVersioning(ids.bucket(), random.nextInt(3) > 0);
             default ->
-                new Command.SetDocument(
+                maybeConditional(new Command.SetDocument(
                         ids.bucket(),
                         documentKind(),
-                        random.nextBoolean() ? Optional.of(document()) : Optional.empty());
+                        random.nextBoolean() ? Optional.of(document()) : Optional.empty()));
         };
+    }
+
+    /** Derives the condition from the command, so that it draws no random numbers. */
+    private static Command<?> maybeConditional(Command.SetDocument set) {
+        int size = set.document().map(Document::size).orElse(0);
+        if (size < 2) {
+            return set;
+        }
+        SettingRef setting = new SettingRef(
+                SettingRef.Kind.DOCUMENT,
+                "bucket" + set.bucket().value() % 3,
+                set.kind().name());
+        Optional<String> etag = size == 2 ? Optional.empty() : Optional.of(SettingCondition.etagOf(new byte[1]));
+        return new Command.Conditional(new SettingCondition(setting, etag), set);
     }
 
     private DocumentKind documentKind() {
