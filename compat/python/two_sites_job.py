@@ -85,7 +85,7 @@ def run(cleanup: contextlib.ExitStack) -> None:
             load.put(east.clients[0], key, load.random)
         east.flare("target", "add", "west", *to_west)
         west.flare("target", "add", "east", *to_east)
-        rules = json.loads(documented("replication-rules.md", r"--replication-configuration '(.*?)'"))
+        rules = json.loads(documented("replication.md", r"--replication-configuration '(.*?)'"))
         east.clients[0].put_bucket_replication(Bucket=BUCKET, ReplicationConfiguration=rules)
         west.flare("replication", "add", BUCKET, "east")
     with step("both sites write during kills and a cut link", needed=True):
