@@ -37,8 +37,8 @@ class SettingsPageTest {
 
             # Settings
 
-            This page lists every setting. The [reference](reference.md#settings) explains how to set them and which ones
-            are changed most often. In descriptions, the names of other settings are written without the prefix `flare`.
+            This page lists every setting. The [reference](reference.md#settings) explains how to set them. Descriptions name other
+            settings without the prefix `flare`.
             """.formatted(UPDATE_COMMAND);
 
     @Test
