@@ -34,7 +34,7 @@ import picocli.CommandLine.Spec;
             "The check covers blob references, copies, objects, versions, per-node totals and queues. It "
                     + "reads a checkpoint, changes nothing and can take minutes. Each Raft peer has its own copy of "
                     + "the metadata, and all peers are checked, one after another.",
-            "If only one peer has problems, replace that peer (see docs/backup.md). If all peers have "
+            "If only one peer has problems, replace that peer (see docs/recovery.md). If all peers have "
                     + "problems, use 'flare metadata import --repair'.",
             "With --disks, compares the chunk records with the data nodes' disks in both directions. Add "
                     + "--repair to heal missing copies."

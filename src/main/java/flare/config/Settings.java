@@ -59,7 +59,7 @@ public record Settings(
         }
         if (!node.disks().isEmpty() && !data.dirs().isEmpty()) {
             throw new InvalidSettingException("flare.disks and flare.data.dirs cannot be used together. Move the"
-                    + " directories from flare.data.dirs to flare.disks (docs/disks.md).");
+                    + " directories from flare.data.dirs to flare.disks (docs/growing.md).");
         }
         if (!node.disks().isEmpty() && !node.isData()) {
             throw new InvalidSettingException("flare.disks needs the role data, because each disk is a data node."

@@ -135,7 +135,7 @@ public final class NewStore {
                             ? REPLICATING
                             : "the machines " + absent
                                     + " have not joined the restored metadata. Rename their meta/ directories"
-                                    + " and start them. If they are gone, run 'flare node lost' for their data nodes (docs/backup.md)");
+                                    + " and start them. If they are gone, run 'flare node lost' for their data nodes (docs/recovery.md)");
         }
         long sinceNanos = settledNanos.orElseGet(System::nanoTime);
         settledNanos = OptionalLong.of(sinceNanos);

@@ -31,8 +31,8 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Runs the commands of docs/backup.md and the recovery of docs/disks.md in a shell. Only the directories, the domain
- * and the ports differ from the pages.
+ * Runs the commands of docs/backup.md and docs/recovery.md in a shell. Only the directories, the domain and the ports
+ * differ from the pages.
  */
 @Tag("slow")
 class BackupPageTest {
@@ -105,7 +105,7 @@ class BackupPageTest {
         stop();
         run(machines.get(0), List.of("rm -r /mnt/disk*/meta"));
 
-        String recover = commands("docs/disks.md", "Recover the metadata").get(1);
+        String recover = commands("Recover the metadata").get(1);
         assertThatThrownBy(() -> run(survivor, List.of(recover.replaceFirst("--lost \\S+", ""))))
                 .hasMessageContainingAll("found     voter node2.test", "as in --lost node1.test,node3.test");
         run(survivor, List.of(recover));
@@ -169,7 +169,7 @@ class BackupPageTest {
 
     private void backUp(ServerProcess machine) throws Exception {
         eventually(() -> assertThat(client(machine).put("before", content)).isEqualTo(200));
-        run(machine, commands("Back up the metadata"));
+        run(machine, commands("docs/backup.md", "Back up the metadata"));
         eventually(() -> assertThat(client(machine).put("after", content)).isEqualTo(200));
     }
 
@@ -207,7 +207,7 @@ class BackupPageTest {
     }
 
     private static List<String> commands(String heading) throws IOException {
-        return commands("docs/backup.md", heading);
+        return commands("docs/recovery.md", heading);
     }
 
     /** Returns the shell blocks between a heading and the next one. */

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Empties the directory of a stopped data node, and the metadata directory of a stopped API process. Recovery follows
- * exactly the steps in docs/nodes.md and docs/cluster.md.
+ * exactly the steps in docs/nodes.md and docs/manual-configuration.md.
  */
 @Tag("full")
 class LostDiskTest {

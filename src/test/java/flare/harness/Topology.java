@@ -150,7 +150,7 @@ final class Topology implements AutoCloseable {
 
     /**
      * Rejoins a process that lost its metadata under a new id, replacing its old voter, as described in
-     * docs/cluster.md.
+     * docs/manual-configuration.md.
      */
     void rejoinAsNewPeer(ServerProcess api, String peer, ServerProcess other) throws IOException {
         api.set("flare.raft.peer", peer)

@@ -91,8 +91,8 @@ public final class RaftCheck implements Check {
                         + String.join(", ", missing),
                 "Bring back the disks of these voters, start their processes, or repair the network. If they are permanently gone, "
                         + (listedDisks
-                                ? "stop the server and run 'flare metadata recover' (docs/disks.md)"
-                                : "recover the metadata (docs/backup.md)"));
+                                ? "stop the server and run 'flare metadata recover' (docs/recovery.md)"
+                                : "recover the metadata (docs/recovery.md)"));
     }
 
     private static boolean hasLocalPeers(String process, List<RaftPeerView> peers) {

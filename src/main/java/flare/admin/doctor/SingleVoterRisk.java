@@ -14,7 +14,7 @@ public final class SingleVoterRisk {
 
     private static final String ADD_PROCESSES =
             "Start two more API processes with flare.raft.join = true, then run 'flare raft add NAME NAME' "
-                    + "(docs/cluster.md, Metadata peers), or run the server on three or more disks (docs/disks.md)";
+                    + "(docs/manual-configuration.md, Metadata peers), or run the server on three or more disks (docs/growing.md)";
 
     private static final String ADD_DISKS =
             "With three or more healthy disks, Flare adds voters by itself (docs/disks.md)";

@@ -86,7 +86,7 @@ public record CommitRecord(Path file, UUID group, Map<String, Long> indexes) {
             throw new IOException("The Raft log of peer " + identity.peer() + " ends at entry " + last
                     + ", but the records " + later + " show that it was longer, so it was restored from an older copy."
                     + " Restore the newest copy. If you cannot, leave this peer stopped and " + LogGap.REMEDY
-                    + ". See \"Older copies of the metadata\" in docs/disks.md");
+                    + ". See \"Older copies of the metadata\" in docs/recovery.md");
         }
     }
 

@@ -70,7 +70,7 @@ public record RestoreRecord(Path file, Origin origin) {
                 + later.get(0).time()
                 + ". Mount the disks that hold the restored metadata. If they are gone, import a backup with 'flare metadata"
                 + " import --replace'. To use the old metadata instead and lose all writes since the restore, read"
-                + " \"Old and restored metadata\" in docs/disks.md, delete "
+                + " \"Old and restored metadata\" in docs/recovery.md, delete "
                 + later.stream().map(RestoreRecord::file).distinct().toList() + " and " + retry;
     }
 

@@ -76,7 +76,7 @@ public final class StoredConfiguration {
                     + " does not know the current voters and could elect a second leader. Put the original file back."
                     + " If it is gone and this peer was the only voter, run 'flare metadata export --dir "
                     + directory.root()
-                    + " FILE' and import that backup (docs/backup.md). If there are other voters, move "
+                    + " FILE' and import that backup (docs/recovery.md). If there are other voters, move "
                     + directory.root() + " away and replace the peer. " + MetaDirectory.replaceInstructions(peer));
         }
     }

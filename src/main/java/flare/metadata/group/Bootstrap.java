@@ -134,7 +134,7 @@ final class Bootstrap {
             LOG.error("Not creating a new cluster: all machines in flare.peers are empty, but another machine still"
                     + " belongs to an earlier cluster. Add that machine to flare.peers, and restart this server to"
                     + " rejoin it. If that cluster has lost most of its voters, see 'flare metadata recover' in"
-                    + " docs/disks.md. To start over instead, empty all machines and restart them.");
+                    + " docs/recovery.md. To start over instead, empty all machines and restart them.");
         }
         return port.wasContactedByMember() || now - incompleteNanos < GroupBeacon.LISTEN_TIME.toNanos();
     }

@@ -111,7 +111,7 @@ public final class GroupBeacon implements AutoCloseable {
                 LOG.error(
                         "{} runs another Raft group than this machine, so the two exchange no metadata. One of them"
                                 + " has created a new cluster or restored a backup. Do not wipe any disk before you have"
-                                + " read \"Two clusters\" in docs/cluster.md.",
+                                + " read \"Two clusters\" in docs/recovery.md.",
                         target.host());
             }
             if (isGroupMismatch(e)) {
@@ -137,8 +137,8 @@ public final class GroupBeacon implements AutoCloseable {
                             + Instant.ofEpochMilli(restoredMillis)
                             + ", but this machine still has the old metadata. To join the restored metadata"
                             + " and lose the writes that only the old metadata has, run 'flare metadata set-aside'"
-                            + " on this machine, as in \"Restore\" in docs/backup.md. To keep the old metadata,"
-                            + " stop that machine, and see \"Old and restored metadata\" in docs/disks.md.");
+                            + " on this machine, as in \"Restore a backup\" in docs/recovery.md. To keep the old metadata,"
+                            + " stop that machine, and see \"Old and restored metadata\" in docs/recovery.md.");
                 }
             }
         } catch (IOException | RuntimeException e) {

@@ -238,7 +238,7 @@ record MembershipPlan(List<List<String>> steps, List<String> listeners) {
             throw Unavailable.because(
                     "A change needs a majority of the " + voters + " voters, but there is no response from "
                             + String.join(", ", silent)
-                            + ". Start them or repair the network. If they are permanently gone, recover the metadata (docs/backup.md)");
+                            + ". Start them or repair the network. If they are permanently gone, recover the metadata (docs/recovery.md)");
         }
     }
 
@@ -288,7 +288,7 @@ record MembershipPlan(List<List<String>> steps, List<String> listeners) {
             throw new FlareException(
                     Fault.NO_SUCH_NODE,
                     "Unknown peer " + name + "; the members are " + all
-                            + ". It may have been removed already. A new peer must first start and join (docs/cluster.md)");
+                            + ". It may have been removed already. A new peer must first start and join (docs/manual-configuration.md)");
         }
         if (found.size() > 1) {
             throw conflict("The name " + name + " is ambiguous; use the full id (the members are " + all + ")");

@@ -37,7 +37,7 @@ final class DivergedMetadata {
             throw new IOException("The metadata was restored at " + Instant.ofEpochMilli(restoredMillis)
                     + ", but the old metadata in " + outdated
                     + " was in use after that, so each may have writes that the other lacks. Nothing was changed."
-                    + " Choose one of them, as described under \"Old and restored metadata\" in docs/disks.md.");
+                    + " Choose one of them, as described under \"Old and restored metadata\" in docs/recovery.md.");
         }
     }
 

@@ -125,7 +125,7 @@ final class LocalPeers implements Peers {
                         + restore.get().file()
                         + " shows. The server started before that disk was present. The writes that it has"
                         + " accepted since then are only in the old metadata. Choose between the two versions, as"
-                        + " described under \"Old and restored metadata\" in docs/disks.md. Do not wipe any disk.");
+                        + " described under \"Old and restored metadata\" in docs/recovery.md. Do not wipe any disk.");
                 return;
             }
             RatisNode node = choose().node();

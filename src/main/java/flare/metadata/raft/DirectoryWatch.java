@@ -33,7 +33,7 @@ final class DirectoryWatch implements Closeable {
     private static final String RESCUE =
             "Do not restart this process: it may hold the last copy of the metadata. Move the"
                     + " original files back. If they are gone, copy all objects to another server while reads still work"
-                    + " (docs/troubleshooting.md)";
+                    + " (docs/recovery.md)";
     private static final String REBUILD = "Restart this process: it rebuilds the state from its snapshot and log";
 
     /** @param stateOnly true if the log is intact, so that a restart loses nothing */

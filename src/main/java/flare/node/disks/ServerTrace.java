@@ -83,6 +83,6 @@ record ServerTrace(String name, Kind kind, Optional<UUID> cluster) {
         return "the directory contains '" + name + "', which belongs to another Flare server"
                 + cluster.map(id -> " (cluster " + id + ")").orElse("")
                 + ". Keep it, and list an empty directory instead. To convert that server, set flare.data-dir to this"
-                + " directory, as described in docs/disks.md";
+                + " directory, as described in docs/growing.md";
     }
 }
