@@ -10,16 +10,11 @@ import flare.cli.common.CommandGroup;
 import flare.cli.common.ExitCode;
 import flare.cli.common.ProgressLine;
 import flare.cli.common.Text;
-import flare.config.InvalidSettingException;
-import flare.metadata.FsckRepair;
 import flare.metadata.backup.BackupException;
 import flare.metadata.backup.BackupReader;
 import flare.metadata.backup.BackupReport;
-import flare.metadata.recovery.MetadataImport;
 import flare.metadata.recovery.OfflineExport;
-import flare.metadata.recovery.StoppedDisks;
 import flare.model.text.Durations;
-import flare.model.text.Omissions;
 import flare.util.io.IoReason;
 import java.io.FileDescriptor;
 import java.io.FileInputStream;
@@ -31,21 +26,19 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 
 @Command(
         name = "metadata",
         mixinStandardHelpOptions = true,
         description = "Back up and restore the metadata (not the object data).",
-        subcommands = {RecoverCommand.class, SetAsideCommand.class},
+        subcommands = {MetadataImportCommand.class, RecoverCommand.class, SetAsideCommand.class},
         footerHeading = "%nExamples:%n",
         footer = {
             "  flare metadata export metadata-2026-01-31.tar",
@@ -219,136 +212,6 @@ final class MetadataCommand extends CommandGroup {
         } catch (IOException e) {
             throw new CommandFailedException(ExitCode.FAILURE, "Cannot read " + file + ": " + IoReason.of(e));
         }
-    }
-
-    @Command(
-            name = "import",
-            mixinStandardHelpOptions = true,
-            description = {
-                "Restore the metadata from a backup after all Raft peers were lost.",
-                "Creates the metadata directory for the first peer of a new Raft group, without contacting "
-                        + "a server. Other peers can join once this peer is running. Never start any of the old peers"
-                        + " again.",
-                "With --repair, also fixes the inconsistencies that 'flare fsck' reports."
-            })
-    void restore(
-            @Option(names = "--json", description = "Print the output as JSON.") boolean json,
-            @Option(names = "--dir", paramLabel = "DIR", description = "The new peer's flare.data-dir.") @Nullable
-                    Path dataDir,
-            @Mixin RestoredPeerOptions naming,
-            @Option(
-                            names = "--repair",
-                            description = "Rebuild counts, queues and indexes from the primary records. Problems "
-                                    + "that cannot be fixed are reported, and reads of the affected data "
-                                    + "fail. Reference counts that are too high are not lowered, so the space"
-                                    + " of those blobs is not freed.")
-                    boolean repair,
-            @Option(
-                            names = "--lower-counts",
-                            description = "With --repair, also lower reference counts that are too high. No count"
-                                    + " is lowered if the content of any object version is missing. Blobs "
-                                    + "that become unreferenced are deleted after 'flare repair resume "
-                                    + "--orphans'.")
-                    boolean lowerCounts,
-            @Option(
-                            names = "--replace",
-                            description = "Import even though the disks hold metadata. The writes made after the"
-                                    + " backup are lost.")
-                    boolean replace,
-            @Parameters(
-                            index = "0",
-                            paramLabel = "FILE",
-                            description =
-                                    "Backup file, a directory with scheduled backups, or 'latest' for the server's newest scheduled backup.")
-                    Path file,
-            @Parameters(
-                            index = "1..*",
-                            paramLabel = "DIR",
-                            description =
-                                    "Instead of --dir, all disks of a server with flare.disks (default: FLARE_DISKS). The old peers on them are renamed, not deleted.")
-                    @Nullable
-                    List<String> directories) {
-        CommandSpec command = subcommand("import");
-        List<Path> disks = dataDir != null && directories == null
-                ? List.of()
-                : OfflinePaths.disks(directories == null ? List.of() : directories);
-        if ((dataDir == null) == disks.isEmpty()) {
-            throw new ParameterException(
-                    command.commandLine(), "Pass either --dir with the data directory, or the server's disks.");
-        }
-        if (lowerCounts && !repair) {
-            throw new ParameterException(command.commandLine(), "--lower-counts requires --repair.");
-        }
-        PrintWriter out = command.commandLine().getOut();
-        FsckRepair repairs = !repair ? FsckRepair.NONE : lowerCounts ? FsckRepair.ALL : FsckRepair.KEEP_REFERENCES;
-        String peer = naming.resolve();
-        StoppedDisks.Replaced result;
-        List<Path> places = dataDir == null ? disks : List.of(dataDir);
-        boolean replacesDataDir = replace && dataDir != null && Files.isDirectory(dataDir);
-        try (InputStream in = Files.newInputStream(OfflinePaths.backup(file, places));
-                StoppedDisks stopped = StoppedDisks.lock(replacesDataDir ? places : disks)) {
-            List<Path> used = stopped.usedPeerDirectories();
-            if (!replace && !used.isEmpty()) {
-                throw new CommandFailedException(
-                        ExitCode.FAILURE,
-                        "Nothing was imported: the disks hold metadata in " + used + ", which may be newer than the"
-                                + " backup. Start the server, or try 'flare metadata recover'. To replace that metadata"
-                                + " and lose the writes made after the backup, add --replace.");
-            }
-            result = dataDir == null || replacesDataDir
-                    ? stopped.restore(in, peer, repairs)
-                    : new StoppedDisks.Replaced(
-                            MetadataImport.run(in, dataDir, peer, repairs), dataDir, List.of(), List.of());
-            if (dataDir == null) {
-                RecoverCommand.recordInDataDir(stopped, command.commandLine().getErr());
-            }
-        } catch (InvalidSettingException e) {
-            throw new CommandFailedException(
-                    ExitCode.USAGE,
-                    "Invalid --peer " + peer
-                            + ": expected id@host:port. To list the machines of a cluster, use --peers.");
-        } catch (IOException e) {
-            throw new CommandFailedException(ExitCode.FAILURE, "Nothing was imported: " + IoReason.of(e));
-        } catch (IllegalStateException e) {
-            throw new CommandFailedException(ExitCode.FAILURE, "Nothing was imported: " + e.getMessage());
-        }
-        PrintWriter err = command.commandLine().getErr();
-        result.warnings().forEach(warning -> err.println("warning   " + warning));
-        err.flush();
-        printImported(out, json, result);
-    }
-
-    private static void printImported(PrintWriter out, boolean json, StoppedDisks.Replaced result) {
-        MetadataImport.Imported imported = result.imported();
-        Path directory = result.directory();
-        if (json) {
-            Text.json(out, imported);
-        } else {
-            result.retired().forEach(old -> out.println("retired   " + old));
-            out.println(
-                    "Restored the backup taken at " + imported.backup().header().taken() + " to " + directory
-                            + " as peer " + imported.peer() + ", epoch " + imported.epoch());
-            out.println("log       Continues after entry " + imported.index() + "; closed "
-                    + Text.count(imported.sessions(), "session"));
-            MetadataImport.Repaired repaired = imported.repaired();
-            if (repaired != null) {
-                repaired.first().forEach(problem -> out.println("unfixed   " + problem));
-                Omissions.describe(repaired.first().size(), repaired.left(), "problem")
-                        .ifPresent(others -> out.println("unfixed   " + others));
-                out.println("repair    " + Text.count(repaired.problems(), "problem") + " found, " + repaired.left()
-                        + " left");
-            }
-            out.println("locks     Object locks set after the backup are lost. The last step below deletes the "
-                    + "data they protected.");
-            if (!imported.fileKeys().isEmpty()) {
-                out.println("keys      Encrypted objects need the key " + String.join(", ", imported.fileKeys())
-                        + ". Copy the encryption-key file that contains it to " + directory
-                        + ", unless it is a static key or the disks still hold it or its shares");
-            }
-            RecoverCommand.printMissingData(imported, out);
-            RecoverCommand.printNextSteps(out);
-        }
-        out.flush();
     }
 
     private static BackupReport export(Source source, String file, ProgressLine progress) {

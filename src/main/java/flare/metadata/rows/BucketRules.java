@@ -9,7 +9,6 @@ import flare.model.BucketInfo.DocumentKind;
 import flare.model.Fault;
 import flare.model.FlareException;
 import flare.model.ObjectAttributes;
-import flare.model.StoredAccess;
 import flare.model.encryption.BucketEncryption;
 import flare.model.encryption.WrappedKey;
 import flare.model.history.EncryptionRules;

@@ -5,10 +5,12 @@ import flare.metadata.FeatureLevel;
 import flare.metadata.HandlerTable;
 import flare.metadata.codec.LockCodec;
 import flare.metadata.codec.LogTime;
+import flare.metadata.codec.ValueCodec;
 import flare.metadata.rows.BucketRows;
 import flare.metadata.rows.EntryBatch;
 import flare.metadata.rows.Family;
 import flare.metadata.rows.Keys;
+import flare.metadata.rows.SpaceTally;
 import flare.metadata.wire.BucketRow;
 import flare.metadata.wire.BucketRowOrBuilder;
 import flare.metadata.wire.ClusterValue;
@@ -31,6 +33,7 @@ final class BucketCommands {
             .on(Command.CreateBucket.class, BucketCommands::create)
             .on(Command.DeleteBucket.class, BucketCommands::delete)
             .on(Command.SetVersioning.class, BucketCommands::setVersioning)
+            .on(Command.SetQuota.class, BucketCommands::setQuota)
             .on(Command.SetDocument.class, BucketCommands::setDocument);
 
     private final ApplyContext entry;
@@ -107,6 +110,20 @@ final class BucketCommands {
                 Fault.INVALID_BUCKET_STATE,
                 () -> "Cannot suspend versioning because bucket " + bucket.getName() + " has replication rules");
         bucket.setVersioning(versioning.name());
+        return new Command.Done();
+    }
+
+    Command.Done setQuota(Command.SetQuota set) {
+        BucketRow.Builder bucket = get(set.bucket());
+        if (set.quota().isNone()) {
+            bucket.clearQuota();
+            return new Command.Done();
+        }
+        ApplyContext.require(
+                SpaceTally.isComplete(batch.counters()),
+                Fault.UNAVAILABLE,
+                () -> "Space usage is still being calculated after an upgrade. Try again later.");
+        bucket.setQuota(ValueCodec.encode(set.quota()));
         return new Command.Done();
     }
 

@@ -1,21 +1,34 @@
 package flare.metadata.state;
 
+import flare.metadata.FeatureLevel;
 import flare.metadata.codec.ChangeCodec;
 import flare.metadata.codec.ValueCodec;
 import flare.metadata.rows.ChangeRows;
 import flare.metadata.rows.EntryBatch;
 import flare.metadata.rows.Family;
+import flare.metadata.rows.Keys;
 import flare.metadata.wire.BucketRowOrBuilder;
 import flare.metadata.wire.ChangeLogRow;
 import flare.metadata.wire.ChangeRow;
+import flare.metadata.wire.ClusterValue;
+import flare.metadata.wire.CountersRow;
 import flare.metadata.wire.ObjectRow;
 import flare.model.BucketId;
 import flare.model.ObjectKey;
 import flare.model.change.ChangeKind;
 import flare.model.encryption.WrappedKey;
+import java.time.Instant;
+import java.util.concurrent.TimeUnit;
 
 /** Appends each change of a logged bucket to its change log, in the same atomic write as the change (invariant EV1). */
 final class ChangeRecorder {
+    /** Leaves one value between two changes for replayed events. */
+    private static final int SEQUENCER_STEP = 2;
+
+    /** Prevents an overflow if the clock is absurdly far ahead. */
+    private static final long MAX_SEQUENCER_MILLIS =
+            Instant.parse("2250-01-01T00:00:00Z").toEpochMilli();
+
     private final ApplyContext entry;
 
     ChangeRecorder(ApplyContext entry) {
@@ -50,7 +63,7 @@ final class ChangeRecorder {
                                 ? ""
                                 : ValueCodec.id(version).toString())
                 .setNumber(entry.version())
-                .setSequencer(Sequencers.issue(entry))
+                .setSequencer(issueSequencer(entry))
                 .setObjectBytesBefore(log.getObjectBytes())
                 .build();
         batch.put(Family.CHANGE, ChangeRows.changeKey(id.value(), log.getNext()), change);
@@ -80,5 +93,27 @@ final class ChangeRecorder {
         }
         origin.cause().ifPresent(cause -> change.setCause(ChangeCodec.encode(cause)));
         return change;
+    }
+
+    /**
+     * Returns the sequencer of the next event. Consumers compare sequencers with values from MinIO or another site, so they
+     * follow the log time in nanoseconds, as MinIO's follow its clock. They rise even if the time is set back.
+     *
+     * <p>Returns 0 below their feature level. An older leader sends the much lower version numbers, so all nodes must use
+     * those for as long as one can be elected.
+     */
+    static long issueSequencer(ApplyContext entry) {
+        CountersRow.Builder counters = entry.batch().counters();
+        if (counters.getLastSequencer() != 0 || supportsSequencers(entry)) {
+            long nanos = TimeUnit.MILLISECONDS.toNanos(Math.min(entry.nowMillis(), MAX_SEQUENCER_MILLIS));
+            counters.setLastSequencer(
+                    Math.max(counters.getLastSequencer() + SEQUENCER_STEP, Math.max(nanos, entry.version())));
+        }
+        return counters.getLastSequencer();
+    }
+
+    private static boolean supportsSequencers(ApplyContext entry) {
+        ClusterValue cluster = entry.batch().read(Family.META, Keys.CLUSTER, ClusterValue.parser());
+        return cluster != null && cluster.getFeatureLevel() >= FeatureLevel.TIME_SEQUENCERS;
     }
 }

@@ -31,7 +31,6 @@ final class EntryApplier {
                     Successors.HANDLERS,
                     applier -> new Successors(applier.entry, applier.cluster, applier.objects, applier.workers))
             .onAll(LockCommands.HANDLERS, applier -> applier.locks)
-            .onAll(Quotas.HANDLERS, applier -> applier.quotas)
             .onAll(LifecycleCommands.HANDLERS, applier -> applier.lifecycles)
             .onAll(TimeCommands.HANDLERS, applier -> applier.time)
             .onAll(MultipartCommands.HANDLERS, applier -> applier.uploads)
@@ -56,7 +55,6 @@ final class EntryApplier {
     private final BucketCommands buckets;
     private final ObjectCommands objects;
     private final LockCommands locks;
-    private final Quotas quotas;
     private final LifecycleCommands lifecycles;
     private final TimeCommands time;
     private final MultipartCommands uploads;
@@ -73,7 +71,6 @@ final class EntryApplier {
         this.copies = new CopyCommands(entry, cluster, workers);
         this.sessions = new SessionCommands(entry, cluster, copies);
         this.objects = new ObjectCommands(entry, cluster, sessions, buckets);
-        this.quotas = new Quotas(entry, buckets);
         this.lifecycles = new LifecycleCommands(entry, buckets, objects);
         this.time = new TimeCommands(entry, lifecycles);
         this.locks = new LockCommands(entry, buckets, objects.versions());

@@ -104,7 +104,7 @@ final class MultipartCommands {
         requireMatchingEncryption(put.upload(), key, isEncrypted, isEncrypted || put.size() == 0);
         checkQuota(bucket, put.upload(), put.number(), put.size());
         ExtentsRow extents =
-                objects.storeContent(put.content(), put.size(), key, isCounted(put.upload(), put.number()));
+                objects.content().store(put.content(), put.size(), key, isCounted(put.upload(), put.number()));
         return storePart(
                 put.upload(),
                 new PartInfo(put.number(), entry.version(), put.size(), put.etag(), now(), put.checksum()),

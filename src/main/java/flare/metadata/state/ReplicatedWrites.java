@@ -14,6 +14,7 @@ import flare.model.ObjectKey;
 import flare.model.VersionMark;
 import flare.model.VersionTracking;
 import flare.model.replica.Replica;
+import flare.model.replica.ReplicaMerge;
 import java.time.Duration;
 import java.time.Instant;
 

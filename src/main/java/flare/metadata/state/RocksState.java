@@ -10,6 +10,7 @@ import flare.metadata.codec.LogTime;
 import flare.metadata.codec.Outcome;
 import flare.metadata.query.StateQueries;
 import flare.metadata.rows.ChangeRows;
+import flare.metadata.rows.CheckpointRows;
 import flare.metadata.rows.EntryBatch;
 import flare.metadata.rows.Family;
 import flare.metadata.rows.Keys;
@@ -25,10 +26,12 @@ import flare.metadata.wire.PositionRow;
 import flare.model.BucketId;
 import flare.model.Fault;
 import flare.model.FlareException;
+import flare.util.io.DurableFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.Collection;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -77,12 +80,8 @@ public final class RocksState implements ReplicatedState {
                         .getFeatureLevel();
                 FeatureLevel.check("The metadata in this directory", level);
             }
-            byte[] position = rows.get(Family.META, Keys.POSITION);
-            RocksState state = new RocksState(
-                    store,
-                    position == null
-                            ? PositionRow.getDefaultInstance()
-                            : EntryBatch.parse(Family.META, position, PositionRow.parser()));
+
+            RocksState state = new RocksState(store, readPosition(rows));
             new ChangeRows(rows)
                     .forEach(
                             ChangeRows.LOGS,
@@ -279,7 +278,33 @@ public final class RocksState implements ReplicatedState {
     @Override
     public void check(Path checkpoint, Position position, Collection<String> files) throws IOException {
         TableCheck.read(checkpoint, files);
-        CheckpointCheck.opensAt(checkpoint, position);
+        requireOpensAt(checkpoint, position);
+    }
+
+    /** Opens the checkpoint as a restore would, and throws if it does not hold the state at {@code expected}. */
+    private static void requireOpensAt(Path directory, Position expected) throws IOException {
+        // RocksDB writes a log file whenever it opens a database, and the checkpoint must not be modified.
+        Path logDirectory = directory.resolveSibling(directory.getFileName() + ".notes");
+        DurableFiles.ensureDirectory(logDirectory);
+        try (CheckpointRows rows = CheckpointRows.open(directory, logDirectory, EnumSet.of(Family.META))) {
+            PositionRow row = readPosition(rows);
+            Position found = new Position(row.getTerm(), row.getIndex());
+            if (!found.equals(expected)) {
+                throw new IOException(
+                        "Checkpoint " + directory + " contains the state at " + found + ", expected " + expected);
+            }
+        } catch (UncheckedIOException e) {
+            throw e.getCause();
+        } finally {
+            DurableFiles.deleteTree(logDirectory);
+        }
+    }
+
+    private static PositionRow readPosition(RowReader rows) {
+        byte[] row = rows.get(Family.META, Keys.POSITION);
+        return row == null
+                ? PositionRow.getDefaultInstance()
+                : EntryBatch.parse(Family.META, row, PositionRow.parser());
     }
 
     @Override

@@ -184,7 +184,7 @@ final class SubscriptionCommands {
                 Fault.NO_SUCH_BUCKET,
                 () -> "Cannot scan bucket " + log.getBucketName() + " because it has been deleted");
         // A replay needs a current sequencer, even if no change has been logged since an import or an earlier replay.
-        Sequencers.issue(entry);
+        ChangeRecorder.issueSequencer(entry);
         restartScan(row).setExisting(true).setOptions(request.options());
         // Only a requested scan covers all versions, so only that scan is certain to find the failures again.
         save(row.clearUnlistedFailures());

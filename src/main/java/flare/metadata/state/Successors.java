@@ -59,7 +59,7 @@ final class Successors {
                 Fault.INVALID_ARGUMENT,
                 () -> "Blob " + add.blob() + " has " + old.getSize() + " bytes, but its successor has "
                         + add.successor().size());
-        objects.createBlob(add.successor(), old.getSize(), 0);
+        objects.content().createBlob(add.successor(), old.getSize(), 0);
         batch.put(
                 Family.BLOB,
                 Keys.blob(add.blob()),

@@ -2,7 +2,7 @@ package flare.auth.policy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import flare.model.StoredAccess;
+import flare.metadata.rows.StoredAccess;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

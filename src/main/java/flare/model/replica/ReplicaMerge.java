@@ -1,4 +1,4 @@
-package flare.metadata.state;
+package flare.model.replica;
 
 import flare.model.ChangeStamps;
 import flare.model.ObjectInfo;
@@ -6,7 +6,6 @@ import flare.model.VersionLock;
 import flare.model.VersionLock.Mode;
 import flare.model.VersionLock.Retention;
 import flare.model.VersionTracking;
-import flare.model.replica.Replica;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.Map;
@@ -18,11 +17,11 @@ import java.util.stream.Stream;
  * Merges the tags and lock that a version has on another site into the stored version. The later stamp wins. However, a
  * retention is never weakened, and a legal hold that was placed in this cluster is never released (invariant RP2).
  */
-final class ReplicaMerge {
+public final class ReplicaMerge {
 
     private ReplicaMerge() {}
 
-    static ObjectInfo merge(ObjectInfo stored, Replica replica, Map<String, String> tags, Instant now) {
+    public static ObjectInfo merge(ObjectInfo stored, Replica replica, Map<String, String> tags, Instant now) {
         VersionTracking old = stored.tracking();
         VersionLock lock = stored.extras().lock();
         boolean heldLocally = lock.hasLegalHold() && !old.holdReplicated();

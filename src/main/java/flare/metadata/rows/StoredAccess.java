@@ -1,4 +1,4 @@
-package flare.model;
+package flare.metadata.rows;
 
 import java.util.Arrays;
 import java.util.List;
