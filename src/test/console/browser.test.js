@@ -8,6 +8,10 @@ after(end);
 // Each test has its own buckets and page. Some long tests change the cluster, so they run one at a time.
 describe('the console', { concurrency: short ? 2 : 1 }, async () => {
   await import('./objects.js');
+  await import('./browsing.js');
+  await import('./writes.js');
+  await import('./losses.js');
+  await import('./random-actions.js');
   await import('./undelete.js');
   await import('./history.js');
   await import('./uploads.js');

@@ -1,6 +1,7 @@
 /** Tests the bulk restore of deleted objects in versioned buckets. */
 import assert from 'node:assert/strict';
-import { newBucket, open, server, visit, visitLong } from './world.js';
+import { setVersioning } from './store.js';
+import { newBucket, open, server, visit } from './world.js';
 
 visit('restores a deleted folder of a versioned bucket, and keeps every data version', async (page) => {
   const bucket = await newBucket({ versions: true });
@@ -36,19 +37,13 @@ visit('restores a deleted folder of a versioned bucket, and keeps every data ver
   assert.equal(listing.match(/<DeleteMarker>/g)?.length, 4);
 });
 
-visitLong('removes a delete marker with the id null only while versioning is enabled', async (page) => {
+visit('restores an object that was deleted while versioning is suspended', async (page) => {
   const bucket = await newBucket({ versions: true });
-  const setVersioning = (/** @type {string} */ status) =>
-    server.s3('PUT', `${bucket}?versioning`, `<VersioningConfiguration><Status>${status}</Status></VersioningConfiguration>`);
   await server.s3('PUT', `${bucket}/a`, 'kept');
-  await setVersioning('Suspended');
+  await setVersioning(bucket, 'Suspended');
   await server.s3('DELETE', `${bucket}/a`);
   await open(page, `browse/${bucket}?deleted=yes`);
   await page.getByRole('button', { name: 'Restore a', exact: true }).click();
-  await page.getByText('Enable versioning, and try again').waitFor();
-  await setVersioning('Enabled');
-  await page.getByRole('button', { name: 'Restore all' }).click();
-  await page.getByRole('dialog').getByRole('button', { name: 'Restore' }).click();
-  await page.getByText('1 object restored.').waitFor();
+  await page.getByText('a was restored.').waitFor();
   assert.equal(String(await server.s3('GET', `${bucket}/a`)), 'kept');
 });

@@ -1,7 +1,7 @@
 /** Reads and writes the tags and metadata of objects. */
 import { checksumOf } from './crc32c.js';
-import { copyObject } from './objects.js';
 import { children, escaped, s3, text } from './s3.js';
+import { copyObject } from './writes.js';
 
 /** @typedef {{ name: string, value: string }} Pair */
 
@@ -53,7 +53,7 @@ export async function facts(bucket, key, version, signal) {
     size: Number(response.header('Content-Length')),
     type: response.header('X-Flare-Content-Type') || response.header('Content-Type'),
     modified: new Date(response.header('Last-Modified')).toISOString(),
-    etag: response.header('ETag').replaceAll('"', ''),
+    etag: response.header('ETag'),
     version: response.header('x-amz-version-id'),
     replication: response.header('x-amz-replication-status'),
     checksum: sum ? `${sum.name.slice('x-amz-checksum-'.length).toUpperCase()} ${sum.value}` : '',
@@ -66,19 +66,22 @@ export async function facts(bucket, key, version, signal) {
 /**
  * Replaces the metadata by copying the object onto itself. In a versioned bucket this creates a new version.
  * @param {string} bucket
- * @param {string} key
- * @param {string} etag the expected current ETag
- * @param {string} type
- * @param {Pair[]} metadata
+ * @param {{ key: string, etag: string }} object with its expected ETag
+ * @param {{ type: string, metadata: Pair[], tags?: Pair[] }} wanted without tags, the object keeps its own
  */
-export async function changeMetadata(bucket, key, etag, type, metadata) {
+export async function changeMetadata(bucket, object, { type, metadata, tags }) {
   /** @type {Record<string, string>} */
-  const headers = { 'Content-Type': type };
+  const headers = { 'Content-Type': type, 'x-amz-metadata-directive': 'REPLACE' };
   for (const { name, value } of metadata) {
     const lower = name.toLowerCase();
-    headers[KEPT.includes(lower) ? lower : USER + lower] = encodeWords(value);
+    // The browser sets Cache-Control itself, so the server takes the object's value from another header.
+    headers[lower === 'cache-control' ? `x-flare-${lower}` : KEPT.includes(lower) ? lower : USER + lower] = encodeWords(value);
   }
-  await copyObject({ bucket, key }, { bucket, key }, { headers, etag });
+  if (tags) {
+    headers['x-amz-tagging-directive'] = 'REPLACE';
+    headers['x-amz-tagging'] = tags.map(({ name, value }) => [name, value].map(encodeURIComponent).join('=')).join('&');
+  }
+  await copyObject(bucket, object, object, { headers });
 }
 
 /** Decodes RFC 2047 encoded words, which S3 uses for non-ASCII values. @param {string} value */

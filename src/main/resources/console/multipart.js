@@ -1,6 +1,5 @@
-/** Resumable multipart uploads. After a reload, the upload is found by its key and only the missing parts are sent. */
-import { checksum } from './checksums.js';
-import { children, escaped, s3, text } from './s3.js';
+/** Resumable multipart uploads. After a reload, only the missing parts are sent. */
+import { children, escaped, or, s3, text } from './s3.js';
 
 /** @typedef {{ number: number, size: number, etag: string, checksum: string }} StoredPart */
 
@@ -15,19 +14,6 @@ const MAX_PARTS = 10_000;
 export function partBytes(size) {
   const mebibyte = 1024 * 1024;
   return Math.max(PART_BYTES, Math.ceil(size / MAX_PARTS / mebibyte) * mebibyte);
-}
-
-/**
- * Returns the ids of incomplete uploads for exactly this key, newest first.
- * @param {Target} target
- */
-async function openUploads({ bucket, key, signal }) {
-  const query = { uploads: '', 'encoding-type': 'url', prefix: key };
-  const { xml } = await s3('GET', bucket, '', { query, signal });
-  return children(xml?.documentElement, 'Upload')
-    .filter((each) => decodeURIComponent(text(each, 'Key')) === key)
-    .sort((one, other) => text(other, 'Initiated').localeCompare(text(one, 'Initiated')))
-    .map((each) => text(each, 'UploadId'));
 }
 
 /** @param {Target} target @param {string} upload */
@@ -50,23 +36,20 @@ async function storedParts({ bucket, key, signal }, upload) {
 }
 
 /**
- * Resumes or creates an upload. An existing upload is resumed only if its first stored part matches this file.
+ * Resumes an upload that this browser has started, or creates one. The uploads of other clients are never used.
  * @param {Target} target
- * @param {(number: number) => Blob} piece
+ * @param {string | undefined} id the upload to resume, if it still exists
  * @param {Record<string, string>} headers the headers to send if a new upload is created
  */
-export async function begin(target, piece, headers) {
-  for (const id of await openUploads(target)) {
-    const parts = await storedParts(target, id);
-    const [first] = parts.values();
-    if (first && first.size === piece(first.number).size && first.checksum === (await checksum(piece(first.number)))) {
-      return { id, parts };
-    }
+export async function begin(target, id, headers) {
+  const parts = id && (await or(storedParts(target, id), undefined));
+  if (id && parts) {
+    return { id, parts };
   }
+  // This request cannot be canceled, because only its response tells which upload to abort.
   const { xml } = await s3('POST', target.bucket, target.key, {
     query: { uploads: '' },
     headers: { ...headers, 'x-amz-checksum-algorithm': 'CRC32C' },
-    signal: target.signal,
   });
   return { id: text(xml?.documentElement, 'UploadId'), parts: /** @type {Map<number, StoredPart>} */ (new Map()) };
 }
@@ -90,12 +73,4 @@ export async function complete({ bucket, key, signal }, upload, parts, condition
     body: `<CompleteMultipartUpload>${list}</CompleteMultipartUpload>`,
     signal,
   });
-}
-
-/** Aborts all incomplete uploads for this key. @param {string} bucket @param {string} key */
-export async function abandon(bucket, key) {
-  const { signal } = new AbortController();
-  for (const upload of await openUploads({ bucket, key, signal })) {
-    await s3('DELETE', bucket, key, { query: { uploadId: upload }, signal });
-  }
 }

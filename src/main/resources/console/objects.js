@@ -1,7 +1,5 @@
-/** Paginated listings of buckets, objects and versions, and operations on objects. */
-import { ServerError } from './api.js';
-import { checksumOf } from './crc32c.js';
-import { children, escaped, s3, text } from './s3.js';
+/** Paginated listings of buckets, objects and versions. */
+import { children, s3, text } from './s3.js';
 
 /**
  * @typedef {object} Item an object or a subfolder in a folder listing
@@ -9,6 +7,7 @@ import { children, escaped, s3, text } from './s3.js';
  * @property {boolean} folder
  * @property {number} size
  * @property {string} modified ISO 8601; empty for a folder
+ * @property {string} [etag] only for a live object
  * @property {string} [marker] the version id of the delete marker, if the object is deleted
  */
 
@@ -22,6 +21,7 @@ import { children, escaped, s3, text } from './s3.js';
  * @property {boolean} marker
  * @property {number} size
  * @property {string} modified
+ * @property {string} etag empty for a delete marker
  */
 
 /** @param {AbortSignal} [signal] @returns {Promise<{ name: string, created: string }[]>} */
@@ -56,6 +56,7 @@ export async function listObjects({ bucket, prefix = '', token, deep = false, li
     folder: false,
     size: Number(text(each, 'Size')),
     modified: text(each, 'LastModified'),
+    etag: text(each, 'ETag'),
   }));
   return { items: [...folders, ...files], next: text(root, 'NextContinuationToken') };
 }
@@ -89,6 +90,7 @@ export async function listVersions({ bucket, prefix = '', deep = true, after = '
       marker: each.localName === 'DeleteMarker',
       size: Number(text(each, 'Size')),
       modified: text(each, 'LastModified'),
+      etag: text(each, 'ETag'),
     }));
   const more = root !== undefined && text(root, 'IsTruncated') === 'true';
   return {
@@ -103,10 +105,10 @@ export async function listVersions({ bucket, prefix = '', deep = true, after = '
  * @param {string} bucket
  * @param {string} path a key, a folder that ends with "/", or empty
  * @param {AbortSignal} [signal]
+ * @param {boolean} [exact] true if the path is a key
  * @returns {AsyncGenerator<Version[]>}
  */
-export async function* versionPages(bucket, path, signal) {
-  const exact = path !== '' && !path.endsWith('/');
+export async function* versionPages(bucket, path, signal, exact = path !== '' && !path.endsWith('/')) {
   let next = '';
   do {
     const page = await listVersions({ bucket, prefix: path, after: next, signal });
@@ -116,120 +118,22 @@ export async function* versionPages(bucket, path, signal) {
   } while (next !== '');
 }
 
+/** The number of pages that one search for deleted objects reads at most. */
+const MAX_SEARCHED_PAGES = 20;
+
 /**
- * Lists the deleted objects in a folder. An object is deleted if its latest version is a delete marker.
+ * Lists the deleted objects in a folder, and skips pages that have none. An object is deleted if its latest version is a delete marker.
  * @param {{ bucket: string, prefix: string, token?: string, signal?: AbortSignal }} wanted
  * @returns {Promise<Page>}
  */
-export async function listDeleted({ bucket, prefix, token, signal }) {
-  const page = await listVersions({ bucket, prefix, deep: false, after: token, signal });
-  const gone = page.versions.filter((each) => each.latest && each.marker);
-  return {
-    items: [
-      ...page.folders.map(folder),
-      ...gone.map((each) => ({ key: each.key, folder: false, size: 0, modified: each.modified, marker: each.id })),
-    ],
-    next: page.next,
-  };
-}
-
-const NOT_XML = /[^\t\n\r -\ufffd]/;
-
-/**
- * Deletes up to 1,000 objects. Each key that XML cannot represent needs a request of its own.
- * @param {string} bucket
- * @param {{ key: string, version?: string }[]} objects
- * @param {AbortSignal} [signal]
- * @returns {Promise<{ key: string, message: string }[]>} the objects that were not deleted, with the reasons
- */
-export async function deleteObjects(bucket, objects, signal) {
-  const batch = objects.filter((each) => !NOT_XML.test(each.key));
-  const errors = batch.length > 0 ? await deleteBatch(bucket, batch, signal) : [];
-  for (const { key, version } of objects.filter((each) => NOT_XML.test(each.key))) {
-    try {
-      await s3('DELETE', bucket, key, { query: { versionId: version || undefined }, signal });
-    } catch (failure) {
-      if (!(failure instanceof ServerError)) {
-        throw failure;
-      }
-      errors.push({ key, message: failure.message });
-    }
-  }
-  return errors;
-}
-
-/** @type {typeof deleteObjects} */
-async function deleteBatch(bucket, objects, signal) {
-  const list = objects
-    .map((each) => {
-      const version = each.version ? `<VersionId>${escaped(each.version)}</VersionId>` : '';
-      return `<Object><Key>${escaped(each.key)}</Key>${version}</Object>`;
-    })
-    .join('');
-  const body = `<Delete><Quiet>true</Quiet>${list}</Delete>`;
-  const headers = { 'x-amz-checksum-crc32c': checksumOf(body) };
-  const { xml } = await s3('POST', bucket, '', { query: { delete: '' }, headers, body, signal });
-  return children(xml?.documentElement, 'Error').map((error) => ({
-    key: text(error, 'Key'),
-    message: text(error, 'Message'),
-  }));
-}
-
-/**
- * Copies an object on the server.
- * @param {{ bucket: string, key: string, version?: string }} from
- * @param {{ bucket: string, key: string }} to
- * @param {{ headers?: Record<string, string>, onlyNew?: boolean, etag?: string }} [how] headers: replaces the metadata of the source;
- *   onlyNew: fails if the target exists; etag: the expected ETag of the source
- */
-export async function copyObject(from, to, { headers, onlyNew = false, etag } = {}) {
-  const version = from.version ? `?versionId=${encodeURIComponent(from.version)}` : '';
-  /** @type {Record<string, string>} */
-  const source = { 'x-amz-copy-source': `/${from.bucket}/${encodeURIComponent(from.key)}${version}` };
-  /** @type {Record<string, string>} */
-  const condition = onlyNew ? { 'If-None-Match': '*' } : {};
-  /** @type {Record<string, string>} */
-  const unchanged = etag ? { 'x-amz-copy-source-if-match': etag } : {};
-  const replaced = headers ? { ...headers, 'x-amz-metadata-directive': 'REPLACE' } : {};
-  const encryption = from.bucket === to.bucket ? await namedKeyHeaders(from) : {};
-  await s3('PUT', to.bucket, to.key, { headers: { ...source, ...condition, ...unchanged, ...replaced, ...encryption } });
-}
-
-/**
- * Returns an object's SSE-KMS headers. Without them, a renamed, edited or restored object would lose its named key.
- * @param {{ bucket: string, key: string, version?: string }} object
- * @returns {Promise<Record<string, string>>}
- */
-async function namedKeyHeaders({ bucket, key, version }) {
-  const mode = 'x-amz-server-side-encryption';
-  const response = await s3('HEAD', bucket, key, { query: { versionId: version || undefined } });
-  return response.header(mode) === 'aws:kms' ? Object.fromEntries(response.headers().filter(([name]) => name.startsWith(mode))) : {};
-}
-
-/**
- * Renames an object atomically. Where the server cannot do that, as in a versioned bucket, copies and deletes the object.
- * If the source is overwritten meanwhile, it is kept so that the write is not lost.
- * @param {string} bucket
- * @param {string} from
- * @param {string} to the new key, which must not exist
- */
-export async function moveObject(bucket, from, to) {
-  const etag = (await s3('HEAD', bucket, from)).header('ETag');
-  const headers = {
-    'x-amz-rename-source': `/${bucket}/${encodeURIComponent(from)}`,
-    'x-amz-rename-source-if-match': etag,
-    'If-None-Match': '*',
-  };
-  try {
-    await s3('PUT', bucket, to, { query: { renameObject: '' }, headers });
-    return;
-  } catch (failure) {
-    if (!(failure instanceof ServerError && failure.code === 'NotImplemented')) {
-      throw failure;
-    }
-  }
-  await copyObject({ bucket, key: from }, { bucket, key: to }, { onlyNew: true, etag });
-  await s3('DELETE', bucket, from, { headers: { 'If-Match': etag } });
+export async function listDeleted({ bucket, prefix, token, signal }, pagesLeft = MAX_SEARCHED_PAGES) {
+  const { folders, versions, next } = await listVersions({ bucket, prefix, deep: false, after: token, signal });
+  const gone = versions.filter((each) => each.latest && each.marker);
+  const items = gone.map((each) => ({ key: each.key, folder: false, size: 0, modified: each.modified, marker: each.id }));
+  // Any folder can contain deleted objects, so a page that consists mostly of folders is shown.
+  const continues = items.length === 0 && versions.length > folders.length && next !== '' && pagesLeft > 1;
+  const rest = continues ? await listDeleted({ bucket, prefix, token: next, signal }, pagesLeft - 1) : { items, next };
+  return { items: [...folders.map(folder), ...rest.items], next: rest.next };
 }
 
 /** @param {string} bucket @returns {Promise<"" | "Enabled" | "Suspended">} */

@@ -7,7 +7,7 @@ const MAX_PAUSE_SECONDS = 30;
 const RETRYABLE = new Set([401, 408, 429, 500, 502, 503, 504]);
 
 /** @param {unknown} failure */
-const isRetryable = (failure) => failure instanceof Unreachable || (failure instanceof ServerError && RETRYABLE.has(failure.status));
+export const isRetryable = (failure) => failure instanceof Unreachable || (failure instanceof ServerError && RETRYABLE.has(failure.status));
 
 /**
  * @template T

@@ -30,13 +30,19 @@ import { noticeStatus, ownHeaders, ServerError, Unreachable } from './api.js';
  * @param {Record<string, string | number | undefined>} [query]
  */
 export function address(bucket, key = '', query = {}) {
-  const stepped = key.split('/').some((part) => part === '.' || part === '..');
-  const path = stepped ? encodeURIComponent(key) : key.split('/').map(encodeURIComponent).join('/');
+  const path = key.split('/').some(isDots) ? encodeURIComponent(key) : key.split('/').map(encodeURIComponent).join('/');
   const parameters = Object.entries(query)
     .filter(([, value]) => value !== undefined)
     .map(([name, value]) => (value === '' ? name : `${name}=${encodeURIComponent(String(value))}`));
-  return `s3/${bucket}${key === '' ? '' : '/'}${path}${parameters.length > 0 ? `?${parameters.join('&')}` : ''}`;
+  return `s3/${encodeURIComponent(bucket)}${key === '' ? '' : '/'}${path}${parameters.length > 0 ? `?${parameters.join('&')}` : ''}`;
 }
+
+/** Returns the header value that names the source of a copy or a rename. @param {{ bucket: string, key: string, version?: string }} source */
+export const sourceHeader = ({ bucket, key, version }) =>
+  `/${[bucket, key].map(encodeURIComponent).join('/')}${version ? `?versionId=${encodeURIComponent(version)}` : ''}`;
+
+/** @param {string} segment */
+const isDots = (segment) => segment === '.' || segment === '..';
 
 /**
  * @param {string} method
@@ -47,6 +53,9 @@ export function address(bucket, key = '', query = {}) {
  */
 export function s3(method, bucket, key, { query, headers = {}, body = null, signal, onSent } = {}) {
   return new Promise((resolve, reject) => {
+    if (isDots(bucket) || isDots(key)) {
+      throw new Error('The names “.” and “..” cannot be used in a browser, which would send the request to another address');
+    }
     const request = new XMLHttpRequest();
     const abort = () => request.abort();
     request.open(method, address(bucket, key, query));
@@ -148,6 +157,9 @@ export function children(element, name) {
 export function escaped(value) {
   return value.replace(/[&<>"'\r\n\t]/g, (character) => `&#${character.charCodeAt(0)};`);
 }
+
+/** Returns undefined if access is denied. @template T @param {Promise<T>} request */
+export const ifAllowed = (request) => request.catch((failure) => (failure?.status === 403 ? undefined : Promise.reject(failure)));
 
 /**
  * Awaits a request for a bucket setting, and returns the fallback value if the setting is not configured.

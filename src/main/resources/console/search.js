@@ -10,7 +10,13 @@ export async function searchNames({ signal, ...wanted }) {
   const response = await send(`search?${new URLSearchParams(wanted)}`, { signal });
   const { objects, next } = await response.json();
   return {
-    items: objects.map((/** @type {any} */ each) => ({ key: each.key, folder: false, size: each.size, modified: each.lastModified })),
+    items: objects.map((/** @type {any} */ each) => ({
+      key: each.key,
+      folder: false,
+      size: each.size,
+      modified: each.lastModified,
+      etag: each.etag,
+    })),
     next: next ?? '',
   };
 }

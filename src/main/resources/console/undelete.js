@@ -1,17 +1,16 @@
 /** Restores deleted objects in a versioned bucket, by removing the delete markers above their newest data version. */
-import { deleteObjects, versioning, versionPages } from './objects.js';
+import { versionPages } from './objects.js';
+import { deleteObjects } from './writes.js';
 
 /** @typedef {{ key: string, markers: string[], hasData: boolean }} Deleted */
-/** @typedef {{ key: string, reason: string }} Problem */
+/** @typedef {import('./writes.js').Problem} Problem */
 
-const MAX_BATCH = 1000;
 const NO_DATA = 'It has no older version to restore';
-const SUSPENDED = 'It was deleted while versioning was suspended. Enable versioning, and try again';
 
 /**
  * Yields the result of each batch.
  * @param {string} bucket
- * @param {string[]} keys as in {@link import('./deletion.js').Selection}
+ * @param {string[]} keys a key that ends with "/" selects a folder, and an empty key selects the whole bucket
  * @param {AbortSignal} [signal]
  * @returns {AsyncGenerator<{ restored: number, problems: Problem[] }>}
  */
@@ -59,19 +58,10 @@ async function* findDeleted(pages) {
  * @returns {Promise<Problem[]>} one entry for each object that was not restored
  */
 async function removeMarkers(bucket, objects, signal) {
-  // While versioning is suspended, an upload takes over the id "null" from a marker. Deleting that id would delete the upload.
-  const hasNullId = (/** @type {Deleted} */ object) => object.markers.includes('null');
-  const suspended = objects.some(hasNullId) && (await versioning(bucket)) !== 'Enabled';
-  const reasons = new Map(
-    objects.filter((each) => !each.hasData || (suspended && hasNullId(each))).map((each) => [each.key, each.hasData ? SUSPENDED : NO_DATA]),
-  );
-  const markers = objects
-    .filter(({ key }) => !reasons.has(key))
-    .flatMap(({ key, markers }) => markers.map((version) => ({ key, version })));
-  for (let at = 0; at < markers.length; at += MAX_BATCH) {
-    for (const { key, message } of await deleteObjects(bucket, markers.slice(at, at + MAX_BATCH), signal)) {
-      reasons.set(key, message);
-    }
+  const reasons = new Map(objects.filter((each) => !each.hasData).map((each) => [each.key, NO_DATA]));
+  const markers = objects.filter((each) => each.hasData).flatMap(({ key, markers }) => markers.map((id) => ({ key, id, etag: '' })));
+  for (const { key, reason } of await deleteObjects(bucket, markers, signal)) {
+    reasons.set(key, reason);
   }
   return Array.from(reasons, ([key, reason]) => ({ key, reason }));
 }

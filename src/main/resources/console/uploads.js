@@ -3,19 +3,24 @@ import { ServerError } from './api.js';
 import { checksum } from './checksums.js';
 import { sentence } from './format.js';
 import { interrupted } from './interrupted.js';
-import { abandon, begin, complete, PART_BYTES, partBytes } from './multipart.js';
-import { Semaphore, withRetry } from './retry.js';
-import { s3 } from './s3.js';
+import { assess, describe, destroyed } from './loss.js';
+import { begin, complete, PART_BYTES, partBytes } from './multipart.js';
+import { versioning } from './objects.js';
+import { isRetryable, Semaphore, withRetry } from './retry.js';
+import { ifAllowed, or, s3 } from './s3.js';
+import { CHANGED, ifStill, isConflict } from './writes.js';
 
 /**
  * @typedef {object} Upload
  * @property {File} file
  * @property {string} bucket
  * @property {string} key
- * @property {"waiting" | "sending" | "done" | "exists" | "failed"} state "exists" means that a different object has this key
+ * @property {"waiting" | "sending" | "done" | "exists" | "failed"} state "exists" means that the upload would replace other data
  * @property {number} sent the number of bytes sent so far
  * @property {string} problem
- * @property {boolean} replace true to overwrite an existing object
+ * @property {Promise<boolean>} suspended true if even an upload to a free key can replace an older version
+ * @property {{ etag: string, description: string, loss: import('./loss.js').Loss }} [conflict] the data that the user was asked to replace
+ * @property {string} [id] the id of the multipart upload
  * @property {AbortController} stop
  */
 
@@ -39,14 +44,14 @@ class Uploads extends EventTarget {
     return this.#queue.length + this.#running;
   }
 
-  /**
-   * @param {string} bucket
-   * @param {{ file: File, key: string }[]} files
-   * @param {boolean} [replace]
-   */
-  add(bucket, files, replace = false) {
+  /** @param {string} bucket @param {{ file: File, key: string }[]} files */
+  add(bucket, files) {
+    const suspended = ifAllowed(versioning(bucket)).then(
+      (state) => state === 'Suspended',
+      () => true,
+    );
     for (const { file, key } of files) {
-      this.#begin({ file, bucket, key, state: 'waiting', sent: 0, problem: '', replace, stop: new AbortController() });
+      this.#begin({ file, bucket, key, state: 'waiting', sent: 0, problem: '', suspended, stop: new AbortController() });
     }
   }
 
@@ -58,9 +63,9 @@ class Uploads extends EventTarget {
     this.#notify();
   }
 
-  /** Retries an upload after a failure, or after the user has allowed overwriting. @param {Upload} upload @param {boolean} replace */
-  again(upload, replace) {
-    this.#begin(Object.assign(upload, { state: 'waiting', sent: 0, problem: '', replace, stop: new AbortController() }));
+  /** Retries an upload after a failure, or after the user has accepted its conflict. @param {Upload} upload */
+  again(upload) {
+    this.#begin(Object.assign(upload, { state: 'waiting', sent: 0, problem: '', stop: new AbortController() }));
   }
 
   /** Cancels the upload if it is running, and removes it from the list. @param {Upload} upload */
@@ -68,9 +73,8 @@ class Uploads extends EventTarget {
     upload.stop.abort();
     this.all.delete(upload);
     this.#queue = this.#queue.filter((each) => each !== upload);
-    if (upload.state !== 'done' && upload.file.size > PART_BYTES) {
-      void abandon(upload.bucket, upload.key).catch(() => {}); // on failure, the server aborts the upload after a few days
-      interrupted.forget(upload);
+    if (upload.state !== 'done' && upload.id) {
+      void interrupted.abandon(upload);
     }
     this.#notify();
   }
@@ -96,17 +100,17 @@ class Uploads extends EventTarget {
   async #run(upload) {
     upload.state = 'sending';
     try {
-      const checksFirst = !upload.replace && upload.file.size >= CHECK_FIRST_BYTES;
-      if (!(checksFirst && (await isAlreadyStored(upload)))) {
-        await (upload.file.size > PART_BYTES ? this.#inParts(upload) : this.#whole(upload));
-      }
+      await this.#send(upload);
       upload.state = 'done';
       upload.sent = upload.file.size;
       this.dispatchEvent(new CustomEvent('stored', { detail: upload }));
     } catch (failure) {
-      const exists = failure instanceof ServerError && failure.status === 412;
-      upload.state = exists ? 'exists' : 'failed';
-      upload.problem = exists ? 'An object with this name already exists.' : sentence(failure);
+      // The parts count against the quota, so they are kept only if the upload can continue.
+      if (upload.id && (!this.all.has(upload) || (failure instanceof ServerError && !isRetryable(failure)))) {
+        await interrupted.abandon(upload);
+      }
+      upload.state = failure instanceof Conflict ? 'exists' : 'failed';
+      upload.problem = sentence(failure);
     }
     this.#running--;
     this.#next();
@@ -114,18 +118,29 @@ class Uploads extends EventTarget {
   }
 
   /** @param {Upload} upload */
-  async #whole(upload) {
+  async #send(upload) {
     const { file, bucket, key, stop } = upload;
-    const headers = { ...typeOf(file), ...conditions(upload), 'x-amz-checksum-crc32c': await checksum(file) };
-    const send = () => s3('PUT', bucket, key, { headers, body: file, signal: stop.signal, onSent: this.#counter(upload) });
+    const inParts = file.size > PART_BYTES;
+    upload.id ??= inParts ? (await interrupted.list()).find((each) => each.bucket === bucket && each.key === key)?.id : undefined;
+    const check = () => withRetry(() => isAlreadyStored(upload), stop.signal);
+    if ((upload.conflict || file.size >= CHECK_FIRST_BYTES || (await upload.suspended)) && (await check())) {
+      return;
+    }
     try {
-      await this.#requests.run(() => withRetry(send, stop.signal));
+      await (inParts ? this.#inParts(upload) : this.#whole(upload));
     } catch (failure) {
-      const taken = failure instanceof ServerError && failure.status === 412;
-      if (!(taken && (await isAlreadyStored(upload)))) {
+      if (!(isConflict(failure) && (await check()))) {
         throw failure;
       }
     }
+  }
+
+  /** @param {Upload} upload */
+  async #whole(upload) {
+    const { file, bucket, key, stop } = upload;
+    const headers = { ...typeOf(file), ...ifStill(upload.conflict?.etag), 'x-amz-checksum-crc32c': await checksum(file) };
+    const send = () => s3('PUT', bucket, key, { headers, body: file, signal: stop.signal, onSent: this.#counter(upload) });
+    await this.#requests.run(() => withRetry(send, stop.signal));
   }
 
   /** @param {Upload} upload */
@@ -135,9 +150,10 @@ class Uploads extends EventTarget {
     const target = { bucket, key, signal };
     const length = partBytes(file.size);
     const piece = (/** @type {number} */ number) => file.slice((number - 1) * length, number * length);
+    const { id, parts } = await withRetry(() => begin(target, upload.id, typeOf(file)), signal);
+    upload.id = id;
     const release = interrupted.remember(upload);
     try {
-      const { id, parts } = await withRetry(() => begin(target, piece, typeOf(file)), signal);
       const numbers = Array.from({ length: Math.ceil(file.size / length) }, (_, index) => index + 1);
       const done = numbers.map((number) =>
         this.#requests.run(async () => {
@@ -160,7 +176,7 @@ class Uploads extends EventTarget {
         stop.abort();
         throw failure;
       });
-      await withRetry(() => complete(target, id, all, conditions(upload)), signal);
+      await withRetry(() => complete(target, id, all, ifStill(upload.conflict?.etag)), signal);
       interrupted.forget(upload);
     } finally {
       release();
@@ -189,32 +205,32 @@ class Uploads extends EventTarget {
   }
 }
 
+/** The upload would replace data, and needs the user's decision. */
+class Conflict extends Error {}
+
 /**
- * Returns true if an identical object already exists under this key. Throws a 412 error if a different object exists.
+ * Returns true if an identical object already exists under this key. Throws a {@link Conflict} if the upload would replace
+ * other data than the user has accepted.
  * @param {Upload} upload
  */
-async function isAlreadyStored({ file, bucket, key, stop: { signal } }) {
-  const headers = { 'x-amz-checksum-mode': 'ENABLED' };
-  const known = await withRetry(() => s3('HEAD', bucket, key, { headers, signal }), signal).catch((failure) => {
-    if (failure instanceof ServerError && failure.status === 404) {
-      return null;
-    }
-    throw failure;
-  });
-  if (known === null) {
-    return false;
-  }
-  const same = Number(known.header('Content-Length')) === file.size && file.size <= PART_BYTES;
-  if (same && known.header('x-amz-checksum-crc32c') === (await checksum(file))) {
+async function isAlreadyStored(upload) {
+  const { file, bucket, key, conflict: accepted } = upload;
+  const { signal } = upload.stop;
+  const known = await or(s3('HEAD', bucket, key, { headers: { 'x-amz-checksum-mode': 'ENABLED' }, signal }), undefined);
+  const item = { key, etag: known?.header('ETag') ?? '', size: Number(known?.header('Content-Length')) };
+  if (item.size === file.size && file.size <= PART_BYTES && known?.header('x-amz-checksum-crc32c') === (await checksum(file))) {
     return true;
   }
-  throw new ServerError(412, 'exists');
+  const loss = await assess({ bucket, items: [item], kind: 'write' }, signal);
+  const description = `${known ? 'An' : 'A deleted'} object with this name already exists. ${describe(loss, 'Replacing it')}`.trim();
+  upload.conflict = known || destroyed(loss) ? { etag: item.etag, description, loss } : undefined;
+  if (upload.conflict && (item.etag !== accepted?.etag || description !== accepted.description)) {
+    throw new Conflict(accepted ? `${CHANGED}. ${description}` : description);
+  }
+  return false;
 }
 
 /** @param {File} file @returns {Record<string, string>} */
 const typeOf = (file) => ({ 'Content-Type': file.type || 'application/octet-stream' });
-
-/** @param {Upload} upload @returns {Record<string, string>} */
-const conditions = (upload) => (upload.replace ? {} : { 'If-None-Match': '*' });
 
 export const uploads = new Uploads();

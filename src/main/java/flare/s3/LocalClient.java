@@ -65,7 +65,7 @@ public final class LocalClient {
     private static final Duration READ_TIMEOUT = Duration.ofSeconds(20);
 
     /** @param modified the modification time in the format of an S3 listing */
-    public record Item(String key, long size, String modified) {}
+    public record Item(String key, long size, String modified, String etag) {}
 
     public record Page(List<Item> items, boolean truncated) {}
 
@@ -196,7 +196,8 @@ public final class LocalClient {
 
     private static Page page(Listing listing) {
         List<Item> items = listing.objects().stream()
-                .map(object -> new Item(object.key().text(), object.size(), XmlWriter.iso(object.lastModified())))
+                .map(object -> new Item(
+                        object.key().text(), object.size(), XmlWriter.iso(object.lastModified()), object.etag()))
                 .toList();
         return new Page(items, listing.next().isPresent());
     }

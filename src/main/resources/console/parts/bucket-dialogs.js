@@ -1,9 +1,9 @@
 /** Dialogs for creating, emptying and deleting buckets. */
-import { html } from 'lit';
-import { ServerError } from '../api.js';
+import { html, nothing } from 'lit';
 import { count } from '../format.js';
 import { listVersions } from '../objects.js';
-import { s3 } from '../s3.js';
+import { children, ifAllowed, s3, text } from '../s3.js';
+import { ifStill } from '../writes.js';
 import { note } from './blocks.js';
 import { DeleteDialog } from './delete-dialog.js';
 import { Dialog } from './dialog.js';
@@ -17,6 +17,8 @@ export class NewBucketDialog extends Dialog {
   action = 'Create bucket';
   name = '';
   versions = true;
+  /** The bucket that an earlier attempt created before it failed to enable versioning. */
+  #created = '';
 
   get ready() {
     return this.name !== '';
@@ -34,7 +36,10 @@ export class NewBucketDialog extends Dialog {
   }
 
   async act() {
-    await s3('PUT', this.name, '');
+    if (this.#created !== this.name) {
+      await s3('PUT', this.name, '', { headers: ifStill() });
+      this.#created = this.name;
+    }
     if (this.versions) {
       await setVersioning(this.name, 'Enabled');
     }
@@ -51,20 +56,22 @@ export async function setVersioning(bucket, state) {
 
 /** Deletes all objects in the bucket after a confirmation. @param {string} bucket */
 export async function emptyBucket(bucket) {
-  const deleted = await new DeleteDialog().ask({ bucket, keys: [''] });
-  if (deleted !== undefined) {
-    toast(`${count(deleted, 'object')} deleted from ${bucket}.`);
+  const deleted = await new DeleteDialog().ask({ bucket, items: [{ key: '', folder: true }] });
+  if (deleted) {
+    toast(`${deleted} deleted from ${bucket}.`);
   }
 }
 
 /** Deletes a bucket after the user has typed its name. @extends {Dialog<boolean>} */
 class DeleteBucketDialog extends Dialog {
-  static properties = { typed: { state: true } };
+  static properties = { typed: { state: true }, uploads: { state: true } };
 
   dangerous = true;
   action = 'Delete bucket';
   bucket = '';
   typed = '';
+  /** The incomplete uploads in words, or empty if there are none. */
+  uploads = '';
 
   connectedCallback() {
     super.connectedCallback();
@@ -77,6 +84,7 @@ class DeleteBucketDialog extends Dialog {
 
   content() {
     return html`<p>This also deletes the bucket’s settings. Other users can then reuse its name.</p>
+      ${this.uploads ? note(`This aborts ${this.uploads}. The parts can’t be restored.`, 'warn') : nothing}
       <label class="field"><span>Type the bucket’s name to confirm</span>
         <input autofocus spellcheck="false" autocapitalize="none" @input=${(/** @type {any} */ event) => {
           this.typed = event.target.value.trim();
@@ -84,11 +92,23 @@ class DeleteBucketDialog extends Dialog {
   }
 
   async act() {
+    const shown = this.uploads;
+    this.uploads = await openUploads(this.bucket);
+    if (this.uploads && this.uploads !== shown) {
+      throw new Error('The bucket’s incomplete uploads have changed. Confirm again to abort them');
+    }
     await s3('DELETE', this.bucket, '');
     return true;
   }
 }
 customElements.define('flare-delete-bucket', DeleteBucketDialog);
+
+/** @param {string} bucket */
+async function openUploads(bucket) {
+  const root = (await ifAllowed(s3('GET', bucket, '', { query: { uploads: '', 'encoding-type': 'url' } })))?.xml?.documentElement;
+  const { length } = children(root, 'Upload');
+  return length > 0 ? `${text(root, 'IsTruncated') === 'true' ? 'more than ' : ''}${count(length, 'incomplete upload')}` : '';
+}
 
 class NotEmptyDialog extends Dialog {
   action = '';
@@ -107,18 +127,12 @@ customElements.define('flare-not-empty', NotEmptyDialog);
 
 /** @param {string} bucket @returns {Promise<boolean>} true if the bucket was deleted */
 export async function deleteBucket(bucket) {
-  const { versions } = await listVersions({ bucket }).catch((failure) => {
-    // The user may lack permission to list versions. Skipping the check is safe, because the server deletes only empty buckets.
-    if (failure instanceof ServerError) {
-      return { versions: [] };
-    }
-    throw failure;
-  });
-  if (versions.length > 0) {
+  // A failed check is safe, because the server deletes only empty buckets. It can fail if the user may not list versions.
+  if ((await listVersions({ bucket }).catch(() => undefined))?.versions.length) {
     await new NotEmptyDialog().ask({ bucket });
     return false;
   }
-  const gone = await new DeleteBucketDialog().ask({ bucket });
+  const gone = await new DeleteBucketDialog().ask({ bucket, uploads: await openUploads(bucket).catch(() => '') });
   if (gone) {
     toast(`${bucket} deleted.`);
   }

@@ -1,64 +1,52 @@
-import { html } from 'lit';
-import { batches, deleteAll } from '../deletion.js';
-import { count, lastPart, number, sentence } from '../format.js';
-import { versioning } from '../objects.js';
+/** Confirmations of deletions, and of writes that destroy data. */
+import { html, nothing } from 'lit';
+import { count, lastPart, number } from '../format.js';
+import { assess, describe, destroyed, protectionOf } from '../loss.js';
+import { deleteObjects } from '../writes.js';
 import { bar, note } from './blocks.js';
-import { Dialog } from './dialog.js';
+import { confirm, Dialog } from './dialog.js';
 
-/** The dialog counts at most this many objects. An exact count is not needed to warn the user. */
-const MAX_COUNTED = 100_000;
+/** @typedef {import('../loss.js').Change} Change */
 
 /**
- * Confirms the deletion of objects, folders or a bucket's contents. Shows the number of objects, and then the progress.
- * Resolves with the number of deleted objects.
- * @extends {Dialog<number>}
+ * Says what a deletion destroys, and then deletes exactly that. Resolves with a description, such as "2 objects".
+ * @extends {Dialog<string>}
  */
 export class DeleteDialog extends Dialog {
-  static properties = {
-    found: { state: true },
-    counting: { state: true },
-    kept: { state: true },
-    versions: { state: true },
-    deleted: { state: true },
-  };
+  static properties = { found: { state: true }, loss: { state: true }, versioned: { state: true }, tried: { state: true } };
 
   dangerous = true;
   stoppable = true;
   bucket = '';
-  /** See {@link import('../deletion.js').Selection}. @type {string[]} */
-  keys = [];
+  /** @type {Change["items"]} */
+  items = [];
+  /** @type {Change["kind"]} */
+  kind = 'delete';
+  /** @type {Change["version"]} */
+  version = undefined;
   found = 0;
-  counting = true;
-  /** True if the bucket keeps older versions. */
-  kept = false;
-  versions = false;
-  deleted = -1;
+  /** Undefined while counting. @type {import('../loss.js').Loss | undefined} */
+  loss = undefined;
+  versioned = false;
+  tried = 0;
   #count = new AbortController();
 
   connectedCallback() {
     super.connectedCallback();
-    void versioning(this.bucket)
-      .catch(() => '')
-      .then((state) => {
-        this.kept = state !== '';
-      });
-    void this.count();
+    void this.count(this.kind);
   }
 
-  async count() {
+  /** @param {Change["kind"]} kind */
+  async count(kind) {
     this.#count.abort();
     this.#count = new AbortController();
     const { signal } = this.#count;
-    this.found = 0;
-    this.counting = true;
+    Object.assign(this, { kind, found: 0, loss: undefined, failure: undefined });
     try {
-      for await (const batch of batches(this.selection, signal)) {
-        this.found += batch.length;
-        if (this.found >= MAX_COUNTED) {
-          break;
-        }
-      }
-      this.counting = false;
+      const { bucket, items, version } = this;
+      const loss = await assess({ bucket, items, kind, version }, signal, (found) => Object.assign(this, { found }));
+      signal.throwIfAborted();
+      Object.assign(this, { loss, versioned: Boolean(loss.protection.state) });
     } catch (failure) {
       if (!signal.aborted) {
         this.failure = failure;
@@ -66,63 +54,63 @@ export class DeleteDialog extends Dialog {
     }
   }
 
-  get selection() {
-    return { bucket: this.bucket, keys: this.keys, versions: this.versions };
-  }
-
   get ready() {
-    return !this.counting && this.found > 0;
+    return Boolean(this.loss?.targets.length);
   }
 
   get what() {
-    const more = this.found >= MAX_COUNTED ? 'more than ' : '';
-    return `${more}${count(this.found, this.versions ? 'version' : 'object')}`;
+    return count(this.loss?.targets.length ?? 0, this.kind === 'delete' ? 'object' : 'version');
   }
 
   willUpdate() {
-    const [key] = this.keys;
-    const name = key === '' ? `everything in ${this.bucket}` : `“${lastPart(key)}”`;
-    this.heading = this.keys.length === 1 ? `Delete ${name}?` : `Delete ${number(this.keys.length)} selected items?`;
-    this.action = this.counting ? 'Counting…' : `Delete ${this.what}`;
-  }
-
-  /** @param {boolean} versions */
-  choose(versions) {
-    this.versions = versions;
-    void this.count();
+    const name = this.items[0]?.key ? `“${lastPart(this.items[0].key)}”` : `everything in ${this.bucket}`;
+    const selection = this.items.length === 1 ? name : `${number(this.items.length)} selected items`;
+    const [heading, action] = this.version?.marker
+      ? ['Remove this delete marker?', 'Remove']
+      : this.version
+        ? ['Delete this version?', 'Delete version']
+        : [`Delete ${this.kind === 'purge' ? 'the versions of deleted objects in ' : ''}${selection}?`, `Delete ${this.what}`];
+    Object.assign(this, { heading, action: this.loss ? action : 'Counting…' });
   }
 
   content() {
-    if (this.deleted >= 0) {
-      return html`<p role="status">${number(this.deleted)} of ${this.what} deleted.</p>${bar(this.deleted, this.found, 'Deleted')}`;
+    const { loss } = this;
+    if (loss && this.busy) {
+      return html`<p role="status">${number(this.tried)} of ${this.what} done.</p>${bar(this.tried, loss.targets.length, 'Deleted')}`;
     }
-    return html`<p role="status">${this.counting ? `${number(this.found)} found so far…` : this.found === 0 ? 'There is nothing to delete.' : `This deletes ${this.what}.`}</p>
-      ${this.kept ? this.choice() : note('The bucket keeps no older versions. This can’t be undone, unless an administrator has enabled its history.', 'warn')}`;
+    const outcome = loss && (describe(loss) || (this.ready ? 'This removes only delete markers.' : 'There is nothing to delete.'));
+    return html`${this.versioned && !this.version && this.kind !== 'purge' ? this.choice() : nothing}
+      <div role="status">${note(outcome ?? `${number(this.found)} found so far…`, loss && destroyed(loss) ? 'warn' : '')}</div>
+      ${this.version?.latest ? html`<p>The previous version becomes the latest one.</p>` : nothing}`;
   }
 
   choice() {
+    const option = (/** @type {Change["kind"]} */ kind, /** @type {string} */ label) =>
+      html`<label class="choice"><input type="radio" name="kind" .checked=${this.kind === kind} @change=${() => this.count(kind)} />${label}</label>`;
     return html`<fieldset>
       <legend class="sr-only">What happens to the versions</legend>
-      <label class="choice">
-        <input type="radio" name="versions" .checked=${!this.versions} @change=${() => this.choose(false)} />Delete, and keep the versions
-        <small>The objects can be restored, and they still use space.</small>
-      </label>
-      <label class="choice">
-        <input type="radio" name="versions" .checked=${this.versions} @change=${() => this.choose(true)} />Delete all versions permanently
-        <small>This can’t be undone. If the bucket has history, an administrator can still restore one version of each object.</small>
-      </label>
+      ${option('delete', 'Delete only the live objects')} ${option('deleteVersions', 'Delete all versions permanently')}
     </fieldset>`;
   }
 
   async act() {
-    this.deleted = 0;
-    const left = await deleteAll(this.selection, this.signal, (deleted) => {
-      this.deleted = deleted;
-    });
-    if (left.length > 0) {
-      throw new Error(`${count(left.length, 'object')} could not be deleted. ${lastPart(left[0].key)}: ${sentence(left[0].message)}`);
+    const { targets, protection } = /** @type {import('../loss.js').Loss} */ (this.loss);
+    this.tried = 0;
+    if (JSON.stringify(await protectionOf(this.bucket)) !== JSON.stringify(protection)) {
+      await this.count(this.kind);
+      throw new Error('The bucket’s versioning or history has changed, so nothing was deleted. Check the new result above');
     }
-    return this.deleted;
+    const remove = (/** @type {typeof targets} */ some) =>
+      deleteObjects(this.bucket, some, this.signal, (tried) => Object.assign(this, { tried: this.tried + tried }));
+    // The latest version goes last, and only if the others are gone. Otherwise an older version would become live.
+    const problems = await remove(targets.filter((each) => !each.latest));
+    const blocked = new Set(problems.map((each) => each.key));
+    const left = problems.concat(await remove(targets.filter((each) => each.latest && !blocked.has(each.key))));
+    if (left.length > 0) {
+      const objects = count(new Set(left.map((each) => each.key)).size, 'object');
+      throw new Error(`${objects} could not be deleted. ${lastPart(left[0].key)}: ${left[0].reason}`);
+    }
+    return this.what;
   }
 
   gone() {
@@ -131,3 +119,19 @@ export class DeleteDialog extends Dialog {
   }
 }
 customElements.define('flare-delete', DeleteDialog);
+
+/**
+ * Asks for confirmation if a write would destroy data, and again if the loss has changed meanwhile. Throws if the user declines.
+ * @param {Omit<Change, "kind">} write
+ * @param {string} [accepted]
+ */
+export async function confirmLoss(write, accepted) {
+  const loss = await assess({ ...write, kind: 'write' });
+  const description = describe({ ...loss, restorable: 0 });
+  if (destroyed(loss) && description !== accepted) {
+    if (!(await confirm({ heading: 'Overwrite a version?', description, action: 'Continue', dangerous: true }))) {
+      throw new Error('Nothing was changed');
+    }
+    await confirmLoss(write, description);
+  }
+}

@@ -95,6 +95,7 @@ export class RestoreDialog extends Dialog {
       totals.deleted > 0 && `${count(totals.deleted, 'newer object is', 'newer objects are')} deleted.`,
       totals.kept > 0 && `${count(totals.kept, 'newer object is', 'newer objects are')} kept.`,
       totals.bytes > 0 && `${size(totals.bytes)} to restore.`,
+      totals.reverted + totals.deleted > 0 && 'The history keeps the replaced objects, so you can undo this.',
     ];
     return html`<p role="status"><strong>${summary.filter(Boolean).join(' ')}</strong></p>
       ${warnings.map((warning) => note(sentence(warning), 'warn'))}
@@ -118,6 +119,13 @@ export class RestoreDialog extends Dialog {
   }
 
   async act() {
+    const shown = this.preview;
+    this.preview = await getHistory('preview', { ...this.scope, point: shown?.point, 'delete-newer': this.deleteNewer }, this.signal);
+    if (JSON.stringify([this.preview?.totals, this.preview?.keys]) !== JSON.stringify([shown?.totals, shown?.keys])) {
+      throw new Error(
+        'The bucket has changed since the preview, so nothing was restored. Check the new preview, or stop the applications that write',
+      );
+    }
     await postHistory('restore', { ...this.scope, point: this.preview?.point, 'delete-newer': this.deleteNewer });
     return true;
   }

@@ -2,10 +2,10 @@
 import { html, nothing } from 'lit';
 import { me, share } from '../api.js';
 import { date, lastPart } from '../format.js';
-import { copyObject, moveObject } from '../objects.js';
-import { s3 } from '../s3.js';
+import { copyObject, moveObject, putObject } from '../writes.js';
 import { note } from './blocks.js';
 import { copied } from './copy.js';
+import { confirmLoss } from './delete-dialog.js';
 import { Dialog } from './dialog.js';
 
 /** Creates a folder and resolves with its key. @extends {Dialog<string>} */
@@ -32,7 +32,8 @@ export class NewFolderDialog extends Dialog {
 
   async act() {
     const folder = `${this.path}${this.name.replace(/\/+$/, '')}/`;
-    await s3('PUT', this.bucket, folder, { body: '', headers: { 'Content-Type': 'application/x-directory' } });
+    await confirmLoss({ bucket: this.bucket, items: [{ key: folder }], keeps: (each) => each.latest });
+    await putObject(this.bucket, { key: folder }, { body: '', headers: { 'Content-Type': 'application/x-directory' } });
     return folder;
   }
 }
@@ -44,6 +45,7 @@ export class CopyDialog extends Dialog {
 
   bucket = '';
   key = '';
+  etag = '';
   target = '';
   /** True to delete the source after copying. */
   moves = true;
@@ -55,26 +57,28 @@ export class CopyDialog extends Dialog {
     this.target = this.key;
   }
 
+  /** A path that ends with "/" names a folder, in which the object keeps its name. */
+  get newKey() {
+    return this.target.endsWith('/') ? this.target + lastPart(this.key) : this.target;
+  }
+
   get ready() {
-    return this.target !== '' && this.target !== this.key;
+    return this.target !== '' && this.newKey !== this.key;
   }
 
   content() {
     return html`<label class="field"><span>New path in ${this.bucket}</span>
       <input .value=${this.target} spellcheck="false" autofocus @input=${(/** @type {any} */ event) => {
         this.target = event.target.value;
-      }} /><small>An existing object with this path is not overwritten.
+      }} /><small>An existing object with the path “${this.newKey}” is not overwritten.
         ${this.moves ? 'Without versioning, the object keeps its age, so a lifecycle rule for the new path can expire it immediately.' : ''}</small></label>`;
   }
 
   async act() {
-    const { bucket, key, target } = this;
-    if (this.moves) {
-      await moveObject(bucket, key, target);
-    } else {
-      await copyObject({ bucket, key }, { bucket, key: target }, { onlyNew: true });
-    }
-    return this.target;
+    const { bucket, key, etag, newKey, moves } = this;
+    await confirmLoss({ bucket, items: [{ key: newKey }, ...(moves ? [{ key }] : [])], keeps: (each) => each.latest });
+    await (moves ? moveObject(bucket, { key, etag }, newKey) : copyObject(bucket, { key, etag }, { key: newKey }, { keepsAcl: false }));
+    return newKey;
   }
 }
 customElements.define('flare-copy', CopyDialog);

@@ -1,5 +1,5 @@
 import { html } from 'lit';
-import { count, size } from '../format.js';
+import { count } from '../format.js';
 import { address } from '../s3.js';
 import { empty, errorNote, waiting } from './blocks.js';
 import { Part } from './part.js';
@@ -48,11 +48,13 @@ class Preview extends Part {
       return;
     }
     try {
-      const response = await fetch(this.url, { headers: { Range: `bytes=0-${MAX_TEXT_BYTES - 1}` } });
+      // A browser cannot decode a range of an encoded object.
+      const encoded = this.facts.metadata.some(({ name }) => name === 'content-encoding');
+      const response = await fetch(this.url, { headers: encoded ? {} : { Range: `bytes=0-${MAX_TEXT_BYTES - 1}` } });
       if (!response.ok) {
         throw new Error(`The server returned status ${response.status}.`);
       }
-      this.text = await response.text();
+      this.text = await readStart(response);
     } catch (failure) {
       this.failure = failure;
     }
@@ -85,10 +87,22 @@ class Preview extends Part {
     if (this.failure) {
       return errorNote(this.failure);
     }
-    const more = facts.size > MAX_TEXT_BYTES ? html`<p class="pager">The first ${size(MAX_TEXT_BYTES)} of ${size(facts.size)}</p>` : '';
+    const truncated = facts.size > MAX_TEXT_BYTES || this.text?.length === MAX_TEXT_BYTES;
+    const more = truncated ? html`<p class="pager">Only the start of the text is shown.</p>` : '';
     return this.text === undefined
       ? waiting(4)
       : html`<pre tabindex="0" aria-label="Text, ${count(this.text.split('\n').length, 'line')}">${this.text}</pre>${more}`;
   }
 }
 customElements.define('flare-preview', Preview);
+
+/** Reads only the start of a text, because a small encoded object can expand to any size. @param {Response} response */
+async function readStart(response) {
+  const reader = response.body?.pipeThrough(new TextDecoderStream()).getReader();
+  let text = '';
+  for (let chunk = await reader?.read(); chunk?.value && text.length < MAX_TEXT_BYTES; chunk = await reader?.read()) {
+    text += chunk.value;
+  }
+  void reader?.cancel();
+  return text.slice(0, MAX_TEXT_BYTES);
+}

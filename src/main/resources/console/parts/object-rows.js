@@ -68,9 +68,8 @@ function choices(folder, item) {
     ];
   }
   const copy = async (/** @type {boolean} */ moves) => {
-    if (await new CopyDialog().ask({ bucket, key, moves })) {
-      await folder.load();
-    }
+    await new CopyDialog().ask({ bucket, key, etag: item.etag, moves });
+    await folder.load();
   };
   return [
     { label: 'Download', icon: 'download', href: address(bucket, key), download: lastPart(key) },
@@ -106,15 +105,15 @@ export function zipButton(bucket, prefix, keys) {
  * @param {boolean} more true if there are more pages
  */
 export function nothingHere({ name, query, path }, more) {
+  if (more) {
+    return empty('search', 'Nothing found', 'No matches so far. Go to the next page to continue the search.');
+  }
   if (query.within) {
-    return empty(
-      'search',
-      'Nothing found',
-      more ? 'No matches so far. Go to the next page to continue the search.' : `No name here contains “${query.within}”.`,
-    );
+    return empty('search', 'Nothing found', `No name here contains “${query.within}”.`);
   }
   if (query.find) {
-    return empty('search', 'Nothing found', `No name in this ${path ? 'folder' : 'bucket'} begins with “${query.find}”.`);
+    const what = query.deleted ? 'deleted object' : 'name';
+    return empty('search', 'Nothing found', `No ${what} in this ${path ? 'folder' : 'bucket'} begins with “${query.find}”.`);
   }
   if (query.deleted) {
     return empty(

@@ -1,10 +1,11 @@
 import { html, nothing } from 'lit';
 import { lastPart, moment, sentence, size } from '../format.js';
-import { copyObject, deleteObjects, listVersions } from '../objects.js';
+import { listVersions } from '../objects.js';
 import { link } from '../routes.js';
 import { address } from '../s3.js';
+import { copyObject } from '../writes.js';
 import { badge } from './blocks.js';
-import { confirm } from './dialog.js';
+import { confirmLoss, DeleteDialog } from './delete-dialog.js';
 import { keyedList } from './keyed-list.js';
 import { menuButton } from './menu.js';
 import { Part } from './part.js';
@@ -38,40 +39,28 @@ class Versions extends Part {
   }
 
   changed() {
+    void this.load();
     this.dispatchEvent(new Event('changed'));
   }
 
   /** @param {Version} version */
   async restore(version) {
     const { bucket, key } = this;
+    const current = { key, etag: this.versions[0].etag, size: this.versions[0].size };
     try {
-      await copyObject({ bucket, key, version: version.id }, { bucket, key });
+      await confirmLoss({ bucket, items: [current], keeps: (each) => each.id === version.id && !each.latest });
+      await copyObject(bucket, { key, etag: version.etag, version: version.id }, current);
       toast(`The version of ${moment(version.modified)} was restored.`);
-      this.changed();
     } catch (failure) {
       toast(sentence(failure));
     }
+    this.changed();
   }
 
   /** @param {Version} version */
   async delete(version) {
-    const done = await confirm({
-      heading: version.marker ? 'Remove this delete marker?' : 'Delete this version?',
-      description: version.marker
-        ? 'If it is the latest version, the previous version becomes current again.'
-        : 'This can’t be undone. The other versions are kept.',
-      action: version.marker ? 'Remove' : 'Delete version',
-      dangerous: true,
-      onAction: async () => {
-        const [error] = await deleteObjects(this.bucket, [{ key: this.key, version: version.id }]);
-        if (error) {
-          throw new Error(error.message);
-        }
-      },
-    });
-    if (done) {
-      this.changed();
-    }
+    await new DeleteDialog().ask({ bucket: this.bucket, items: [version], kind: 'deleteVersions', version });
+    this.changed();
   }
 
   render() {

@@ -14,7 +14,7 @@ export class UndeleteDialog extends Dialog {
   staysOpen = true;
   stoppable = true;
   bucket = '';
-  /** See {@link import('../deletion.js').Selection}. @type {string[]} */
+  /** See {@link undelete}. @type {string[]} */
   keys = [];
   /** @type {{ restored: number, failed: number, problems: import('../undelete.js').Problem[] } | undefined} */
   progress = undefined;

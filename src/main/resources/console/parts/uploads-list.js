@@ -1,7 +1,7 @@
 import { html, nothing } from 'lit';
 import { count, lastPart, number, size } from '../format.js';
 import { interrupted } from '../interrupted.js';
-import { abandon } from '../multipart.js';
+import { destroyed } from '../loss.js';
 import { uploads } from '../uploads.js';
 import { bar } from './blocks.js';
 import { icon } from './icon.js';
@@ -107,9 +107,10 @@ class UploadsList extends Part {
   /** @param {Upload[]} exist */
   decide(exist) {
     const all = (/** @type {(each: Upload) => void} */ onAction) => () => exist.forEach(onAction);
+    const lost = destroyed(exist.flatMap((each) => each.conflict?.loss ?? []));
     return html`<div class="decide">
-      <span>${count(exist.length, 'object')} already exist.</span>
-      <button class="button" @click=${all((each) => uploads.again(each, true))}>Replace all</button>
+      <span>${count(exist.length, 'object')} already exist. ${lost && `Replacing all destroys ${lost}.`}</span>
+      <button class="button" @click=${all((each) => uploads.again(each))}>Replace all</button>
       <button class="button" @click=${all((each) => uploads.drop(each))}>Skip all</button>
     </div>`;
   }
@@ -129,8 +130,8 @@ class UploadsList extends Part {
     return html`<li>
       <div class="file"><span title=${upload.key}>${name}</span><br /><span class="small muted">${state}</span></div>
       <div class="actions">
-        ${upload.state === 'exists' ? html`${button('Replace', () => uploads.again(upload, true))}${button('Skip', () => uploads.drop(upload))}` : nothing}
-        ${upload.state === 'failed' ? button('Try again', () => uploads.again(upload, upload.replace)) : nothing}
+        ${upload.state === 'exists' ? html`${button('Replace', () => uploads.again(upload))}${button('Skip', () => uploads.drop(upload))}` : nothing}
+        ${upload.state === 'failed' ? button('Try again', () => uploads.again(upload)) : nothing}
         ${upload.state === 'done' || upload.state === 'exists' ? nothing : button('Cancel', () => uploads.drop(upload))}
       </div>
       ${upload.state === 'failed' ? html`<p class="small" role="alert">${upload.problem}</p>` : nothing}
@@ -163,8 +164,7 @@ class UploadsList extends Part {
 
   /** @param {import('../interrupted.js').Known} known */
   async discard(known) {
-    await abandon(known.bucket, known.key).catch(() => {}); // on failure, the server aborts the upload after a few days
-    interrupted.forget(known);
+    await interrupted.abandon(known);
     this.lost = this.lost.filter((each) => each !== known);
   }
 

@@ -1,7 +1,7 @@
 import { html, nothing } from 'lit';
 import { has, Unreachable } from '../api.js';
 import { dropped, picked } from '../dropped.js';
-import { count, lastPart, number, sentence } from '../format.js';
+import { lastPart, number, sentence } from '../format.js';
 import { listDeleted, listObjects } from '../objects.js';
 import { errorNote, heading, historyButton, waitingRows } from '../parts/blocks.js';
 import { DeleteDialog } from '../parts/delete-dialog.js';
@@ -133,6 +133,7 @@ class Browse extends Part {
           : listObjects(wanted));
       if (!signal.aborted) {
         this.items = page.items.filter((item) => item.key !== path);
+        this.chosen = new Set(this.items.map((item) => item.key).filter((key) => this.chosen.has(key)));
         this.next = page.next;
         this.failure = undefined;
         this.shown = navigated ? FIRST_ROWS : this.items.length;
@@ -159,7 +160,7 @@ class Browse extends Part {
     clearTimeout(this.#typingTimer);
     this.#typingTimer = setTimeout(() => {
       // Replace the history entry instead of adding one for each keystroke.
-      location.replace(this.to({ find }));
+      location.replace(this.to({ find, deleted: this.route.query.deleted ?? '' }));
     }, TYPING_MILLIS);
   }
 
@@ -197,9 +198,10 @@ class Browse extends Part {
 
   /** @param {string[]} keys */
   async delete(keys) {
-    const deleted = await new DeleteDialog().ask({ bucket: this.route.name, keys });
-    if (deleted !== undefined) {
-      toast(`${count(deleted, 'object')} deleted.`);
+    const items = this.items?.filter((item) => keys.includes(item.key));
+    const deleted = await new DeleteDialog().ask({ bucket: this.route.name, items, kind: this.route.query.deleted ? 'purge' : 'delete' });
+    if (deleted) {
+      toast(`${deleted} deleted.`);
       this.chosen = new Set();
     }
     await this.load();
@@ -220,9 +222,9 @@ class Browse extends Part {
           ${icon('search')}
           <input type="search" aria-label="Find names that begin with" placeholder="Names that begin with…" .value=${query.find ?? ''} @input=${this.find} spellcheck="false" autocapitalize="none" />
         </div>
-        ${query.find && has('search') ? html`<a class="button" href=${this.to({ within: query.find })}>Search within names</a>` : nothing}
+        ${query.find && !query.deleted && has('search') ? html`<a class="button" href=${this.to({ within: query.find })}>Search within names</a>` : nothing}
         ${query.deleted || query.within ? html`<a class="button" href=${this.to({})}>Show all objects</a>` : nothing}
-        ${query.deleted && this.items?.length && this.chosen.size === 0 ? html`<button class="button end" @click=${() => this.restoreAll([path])}>${icon('restore')}Restore all</button>` : nothing}
+        ${query.deleted && !query.find && this.items?.length && this.chosen.size === 0 ? html`<button class="button end" @click=${() => this.restoreAll([path])}>${icon('restore')}Restore all</button>` : nothing}
         ${this.chosen.size > 0 ? this.selection() : nothing}
       </div>
       ${errorNote(this.failure)}

@@ -3,7 +3,7 @@ import { me, ServerError } from '../api.js';
 import { count, date, folderOf, lastPart, size } from '../format.js';
 import { changeMetadata, facts, setTags, tags } from '../metadata.js';
 import { badge, empty, errorNote, heading, note, waiting } from '../parts/blocks.js';
-import { DeleteDialog } from '../parts/delete-dialog.js';
+import { confirmLoss, DeleteDialog } from '../parts/delete-dialog.js';
 import { Dialog } from '../parts/dialog.js';
 import { icon } from '../parts/icon.js';
 import { menuButton } from '../parts/menu.js';
@@ -18,6 +18,7 @@ import '../parts/path.js';
 import { toast } from '../parts/toast.js';
 import { go, link } from '../routes.js';
 import { address } from '../s3.js';
+import { CHANGED } from '../writes.js';
 
 /** @typedef {import('../metadata.js').ObjectInfo} ObjectInfo */
 /** @typedef {import('../metadata.js').Pair} Pair */
@@ -71,24 +72,29 @@ class ObjectScreen extends Part {
   /** @param {boolean} moves */
   async copy(moves) {
     const { name: bucket, path: key } = this.route;
-    const target = await new CopyDialog().ask({ bucket, key, moves });
+    const target = await new CopyDialog().ask({ bucket, key, etag: this.facts?.etag, moves });
     if (target) {
       toast(moves ? 'Moved.' : 'Copied.');
       go(link('object', bucket, target));
+    } else {
+      await this.load();
     }
   }
 
   async delete() {
     const { name: bucket, path: key } = this.route;
-    if ((await new DeleteDialog().ask({ bucket, keys: [key] })) !== undefined) {
+    if (await new DeleteDialog().ask({ bucket, items: [{ key, ...this.facts }] })) {
       toast(`${lastPart(key)} deleted.`);
       go(link('browse', bucket, folderOf(key)));
+    } else {
+      await this.load();
     }
   }
 
   async edit() {
     const { name: bucket, path: key, query } = this.route;
-    if (this.facts && (await new MetadataDialog().ask({ bucket, key, version: query.version, facts: this.facts, tags: this.tags }))) {
+    if (this.facts) {
+      await new MetadataDialog().ask({ bucket, key, version: query.version, facts: this.facts, tags: this.tags });
       await this.load();
     }
   }
@@ -109,7 +115,7 @@ class ObjectScreen extends Part {
         <div class="stack">
           ${this.about()}
           <flare-object-lock .bucket=${bucket} .key=${key} .facts=${this.facts}></flare-object-lock>
-          <flare-versions .bucket=${bucket} .key=${key} .facts=${this.facts} @changed=${this.load}></flare-versions>
+          ${this.facts ? html`<flare-versions .bucket=${bucket} .key=${key} .facts=${this.facts} @changed=${this.load}></flare-versions>` : nothing}
           ${me().administrator ? html`<flare-where .bucket=${bucket} .key=${key} .version=${query.version}></flare-where>` : nothing}
         </div>
       </div>`;
@@ -128,7 +134,7 @@ class ObjectScreen extends Part {
     ];
     return html`<a class="button primary" href=${address(bucket, key, { versionId: version })} download=${lastPart(key)}>${icon('download')}Download</a>
       <button class="button" @click=${() => new ShareDialog().ask({ bucket, key, version })}>${icon('share')}Share</button>
-      ${menuButton('More for this object', () => (version ? [edit] : [edit, ...ofNewest]))}`;
+      ${this.facts ? menuButton('More for this object', () => (version ? [edit] : [edit, ...ofNewest])) : nothing}`;
   }
 
   about() {
@@ -142,7 +148,7 @@ class ObjectScreen extends Part {
       <header><h2>About</h2><button class="button quiet" @click=${this.edit}>Edit</button></header>
       <div class="card-body"><dl class="facts">
         ${row('Size', html`${size(known.size)}${exact}`)} ${row('Type', known.type)} ${row('Last modified', date(known.modified))}
-        ${row('ETag', html`<code>${known.etag}</code>`)} ${row('Checksum', known.checksum && html`<code>${known.checksum}</code>`)}
+        ${row('ETag', html`<code>${known.etag.replaceAll('"', '')}</code>`)} ${row('Checksum', known.checksum && html`<code>${known.checksum}</code>`)}
         ${row('Replication', REPLICATION_BADGES[known.replication])}
         ${known.metadata.map((pair) => row(pair.name, pair.value))}
         ${row('Tags', this.tags && this.tags.length > 0 && this.tags.map((tag) => html`${badge(`${tag.name}: ${tag.value}`)} `))}
@@ -183,24 +189,28 @@ class MetadataDialog extends Dialog {
   }
 
   async act() {
-    // Read the entered tags before saving, because saving re-renders the dialog and resets its fields.
-    const wanted = this.tags && this.entered('tag');
-    const copied = !this.version && (await this.saveMetadata());
-    if (wanted && (copied || JSON.stringify(wanted) !== JSON.stringify(this.tags))) {
-      await setTags(this.bucket, this.key, wanted, this.version);
+    const { bucket, key, version, facts: shown } = this;
+    const differs = (/** @type {unknown} */ one, /** @type {unknown} */ other) => JSON.stringify(one) !== JSON.stringify(other);
+    const editable = (/** @type {ObjectInfo} */ { etag, type, metadata }) => ({ etag, type, metadata });
+    const type = /** @type {HTMLInputElement | null} */ (this.querySelector('[name=type]'))?.value ?? '';
+    const wanted = version ? shown : { ...shown, type, metadata: this.entered('metadata') };
+    const newTags = this.tags && differs(this.entered('tag'), this.tags) ? this.entered('tag') : undefined;
+    const copies = differs(wanted, shown);
+    const object = { key, etag: shown.etag };
+    if (copies) {
+      await confirmLoss({ bucket, items: [object], keeps: (each) => each.latest });
+    }
+    // An ETag covers neither metadata nor tags, so a condition cannot detect their changes.
+    const [current, currentTags] = await Promise.all([facts(bucket, key, version), newTags && tags(bucket, key, version)]);
+    if (differs(editable(current), editable(shown)) || (newTags && differs(currentTags, this.tags))) {
+      throw new Error(CHANGED);
+    }
+    if (copies) {
+      await changeMetadata(bucket, object, { ...wanted, tags: newTags });
+    } else if (newTags) {
+      await setTags(bucket, key, newTags, version);
     }
     return true;
-  }
-
-  /** Returns true if the metadata was changed. */
-  async saveMetadata() {
-    const type = /** @type {HTMLInputElement} */ (this.querySelector('[name=type]')).value;
-    const metadata = this.entered('metadata');
-    const same = type === this.facts.type && JSON.stringify(metadata) === JSON.stringify(this.facts.metadata);
-    if (!same) {
-      await changeMetadata(this.bucket, this.key, this.facts.etag, type, metadata);
-    }
-    return !same;
   }
 }
 customElements.define('flare-metadata', MetadataDialog);

@@ -281,11 +281,20 @@ public final class Console {
         String target = request.headers().first(GuardHeaders.RAW_TARGET).orElseThrow();
         String path = target.substring((ConsoleRequest.PREFIX + S3).length() - 1);
         return transfers
-                .run(() -> server.objects().serve(request.http(), path, login))
+                .run(() -> server.objects().serve(withObjectCacheControl(request), path, login))
                 .thenApply(response -> ConsoleResponses.sanitizeS3Response(
                         response,
                         request.method().equals("HEAD"),
                         request.target().rawPath()));
+    }
+
+    /** Browsers add their own Cache-Control to conditional requests, so the page sends an object's value in another header. */
+    private static HttpRequest withObjectCacheControl(ConsoleRequest request) {
+        HttpRequest without = request.http().removeHeader("Cache-Control");
+        return request.headers()
+                .joined("x-flare-cache-control")
+                .map(value -> without.addHeader(RawHeader.create("Cache-Control", value)))
+                .orElse(without);
     }
 
     private CompletionStage<HttpResponse> forwardToAdmin(ConsoleRequest request, Login login) {

@@ -25,7 +25,7 @@ final class SearchRoute {
     /** The matches, the number of keys scanned, and the key to resume after (null if the scan is complete). */
     record Found(List<Match> objects, long looked, @Nullable String next) {}
 
-    record Match(String key, long size, String lastModified) {}
+    record Match(String key, long size, String lastModified, String etag) {}
 
     private final LocalClient s3;
     private final BucketName bucket;
@@ -61,7 +61,7 @@ final class SearchRoute {
                         .substring(prefix.length())
                         .toLowerCase(Locale.ROOT)
                         .contains(contains)) {
-                    found.add(new Match(item.key(), item.size(), item.modified()));
+                    found.add(new Match(item.key(), item.size(), item.modified(), '"' + item.etag() + '"'));
                 }
                 if (found.size() == MAX_MATCHES) {
                     return result(item.key());

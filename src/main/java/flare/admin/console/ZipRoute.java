@@ -77,7 +77,7 @@ final class ZipRoute {
                         : Source.single(page.items().stream()
                                 .filter(item -> item.key().equals(key))
                                 .findFirst()
-                                .orElseGet(() -> new Item(key, 0, Instant.EPOCH.toString()))));
+                                .orElseGet(() -> new Item(key, 0, Instant.EPOCH.toString(), ""))));
     }
 
     private Source<Item, NotUsed> listing(String folder, LocalClient.Page first) {

@@ -183,8 +183,9 @@ public final class BucketHandlers {
                         others.remove(DocumentKind.NO_LEADING_SLASHES);
                         return createBucket(name, region, others, request);
                     }
-                    boolean alreadyOwned =
-                            S3Errors.of(failure).fault() == Fault.BUCKET_ALREADY_OWNED && region.equals(LEGACY_REGION);
+                    boolean alreadyOwned = S3Errors.of(failure).fault() == Fault.BUCKET_ALREADY_OWNED
+                            && region.equals(LEGACY_REGION)
+                            && !requiresNewBucket(request);
                     return alreadyOwned
                             ? withBucket(name, bucket -> {
                                 NewBucketConfig.requireSame(
@@ -193,6 +194,11 @@ public final class BucketHandlers {
                             })
                             : CompletableFuture.failedFuture(failure);
                 });
+    }
+
+    /** With {@code If-None-Match: *}, a client learns in every region that the bucket existed. S3 has no such header. */
+    private static boolean requiresNewBucket(AuthorizedRequest request) {
+        return request.head().headers().joined("if-none-match").equals(Optional.of("*"));
     }
 
     private Configuration parseConfiguration(byte[] document) {

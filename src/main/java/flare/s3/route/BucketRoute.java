@@ -6,7 +6,8 @@ import flare.model.user.S3Actions;
 public enum BucketRoute implements S3Route {
     CREATE_BUCKET(
             "CreateBucket",
-            Rule.plain("PUT", "s3:CreateBucket").withHeaders(HeaderList.OBJECT_LOCK, "x-amz-object-ownership")),
+            Rule.plain("PUT", "s3:CreateBucket")
+                    .withHeaders(HeaderList.OBJECT_LOCK, "x-amz-object-ownership", "if-none-match")),
     HEAD_BUCKET("HeadBucket", Rule.plain("HEAD", "s3:ListBucket")),
     DELETE_BUCKET("DeleteBucket", Rule.plain("DELETE", "s3:DeleteBucket")),
     GET_LOCATION("GetBucketLocation", Rule.by("location", "GET", "s3:GetBucketLocation")),

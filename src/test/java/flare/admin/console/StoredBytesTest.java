@@ -64,8 +64,8 @@ class StoredBytesTest {
         "no type at all, application/octet-stream"
     })
     void servesObjectsWithHarmlessContentType(String stored, String answered) throws IOException {
-        Map<String, String> headers =
-                Map.of("Content-Type", stored, "Content-Disposition", "inline", "Cache-Control", "public, max-age=99");
+        Map<String, String> headers = Map.of(
+                "Content-Type", stored, "Content-Disposition", "inline", "X-Flare-Cache-Control", "public, max-age=99");
         assertThat(page.send("PUT", "/console/s3/bucket/x.pdf", headers, SCRIPT).status())
                 .isEqualTo(200);
 
