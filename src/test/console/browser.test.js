@@ -25,6 +25,8 @@ describe('the console', { concurrency: short ? 2 : 1 }, async () => {
     await import('./users.js');
     await import('./identity.js');
     await import('./session.js');
+    await import('./roles.js');
+    await import('./causes.js');
   });
   await import('./nodes.js');
   await import('./looks.js');

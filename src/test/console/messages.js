@@ -1,7 +1,7 @@
 /** Tests that errors can be read in full, and that they name the cause and a next step in the console. */
 import assert from 'node:assert/strict';
 import { assertReadable, PHONE } from './readable.js';
-import { newBucket, open, server, visit } from './world.js';
+import { newBucket, open, openLoaded, server, visit } from './world.js';
 
 const MIB = 1024 * 1024;
 
@@ -36,3 +36,28 @@ visit(
   },
   PHONE,
 );
+
+visit('names a metadata name that is not allowed', async (page) => {
+  const bucket = await newBucket();
+  await server.s3('PUT', `${bucket}/a.txt`, 'x');
+  await open(page, `object/${bucket}/a.txt`);
+  await page.getByRole('region', { name: 'About this object' }).getByRole('button', { name: 'Edit' }).click();
+  await page.getByRole('button', { name: 'Add metadata' }).click();
+  await page.getByLabel('Name of metadata 1').fill('my name');
+  await page.getByRole('button', { name: 'Save' }).click();
+  await assertReadable(page.getByRole('dialog').getByRole('alert'), /“my name”.*letters, digits/);
+});
+
+visit('explains CORS rules that are not JSON objects', async (page) => {
+  await openLoaded(page, `bucket/${await newBucket()}`);
+  const panel = page.getByRole('region', { name: 'CORS' });
+  for (const [rules, expected] of /** @type {const} */ ([
+    ['[null]', /JSON array of rules/],
+    ['[{', /not valid JSON/],
+  ])) {
+    await panel.getByLabel('Rules, as JSON').fill(rules);
+    await panel.getByRole('button', { name: 'Save' }).click();
+    await panel.getByRole('alert').scrollIntoViewIfNeeded();
+    await assertReadable(panel.getByRole('alert'), expected);
+  }
+});

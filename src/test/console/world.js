@@ -10,6 +10,9 @@ import { Server } from './server.js';
 
 export const short = process.env.CONSOLE_TESTS === 'short';
 
+/** The time limit of one step. A busy machine may need more. */
+const STEP_MILLIS = 1000 * Number(process.env.CONSOLE_STEP_SECONDS ?? 15);
+
 /** @type {Server} */
 export let server;
 /** @type {import('playwright-core').Browser} */
@@ -34,7 +37,7 @@ export function visit(name, steps, options = {}) {
   test(name, async (report) => {
     const context = await browser.newContext({ viewport: { width: 1280, height: 800 }, ...options });
     const page = await context.newPage();
-    page.setDefaultTimeout(15_000);
+    page.setDefaultTimeout(STEP_MILLIS);
     /** @type {string[]} */
     const faults = [];
     page.on('pageerror', (error) => faults.push(String(error.stack)));

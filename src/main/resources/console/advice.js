@@ -41,7 +41,9 @@ export function forConsole(message) {
       const instead = control(command) ?? (command.includes(' --') && `an option of the command '${command.split(' --')[0]}'`);
       return instead ? use(run ?? '') + instead : whole;
     })
-    .replace(FLAG, (_, word, flag) =>
-      ['its', 'option'].includes(word) ? `${word} “${flag.slice(2)}”` : `${use(word)} ${control(flag) ?? 'the command line'}`,
-    );
+    .replace(FLAG, (_, word, flag) => {
+      const name = `“${flag.slice(2)}”`;
+      const fallback = /^(add|use|pass)$/i.test(word) ? 'the command line' : `the command-line option ${name}`;
+      return ['its', 'option'].includes(word) ? `${word} ${name}` : `${use(word)} ${control(flag) ?? fallback}`;
+    });
 }

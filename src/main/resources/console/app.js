@@ -8,7 +8,7 @@ import { menuButton } from './parts/menu.js';
 import { Part } from './parts/part.js';
 import { toast } from './parts/toast.js';
 import './parts/uploads-list.js';
-import { go, link, parse } from './routes.js';
+import { link, parse } from './routes.js';
 import { finishLogin } from './sso.js';
 import { uploads } from './uploads.js';
 
@@ -191,9 +191,6 @@ class Console extends Part {
       if (this.who) {
         this.loginFailure = undefined;
       }
-      if (this.who && !this.who.administrator && this.screen === SCREENS.overview) {
-        go(link('buckets'));
-      }
     } catch (failure) {
       this.failure = failure;
       setTimeout(() => this.begin(), 3000);
@@ -212,7 +209,8 @@ class Console extends Part {
   }
 
   get screen() {
-    return SCREENS[this.route.screen] ?? SCREENS.overview;
+    const screen = Object.hasOwn(SCREENS, this.route.screen) ? SCREENS[this.route.screen] : SCREENS.overview;
+    return screen === SCREENS.overview && !me().administrator ? SCREENS.buckets : screen;
   }
 
   async leave() {

@@ -6,6 +6,8 @@ const DATE = new Intl.DateTimeFormat('en-GB', { dateStyle: 'medium', timeStyle: 
 const MOMENT = new Intl.DateTimeFormat('en-GB', { dateStyle: 'medium', timeStyle: 'medium' });
 const ZONED = new Intl.DateTimeFormat('en-GB', { dateStyle: 'medium', timeStyle: 'long' });
 const RELATIVE = new Intl.RelativeTimeFormat('en', { numeric: 'auto' });
+/** The id of a node or a cluster, whose start is enough to tell it from others. A UUID elsewhere may be an object's key. */
+const SERVER_UUID = /(?<=(?:node|cluster|not to) \(?)([0-9a-f]{8})(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}/g;
 const UNITS = ['B', 'KiB', 'MiB', 'GiB', 'TiB', 'PiB', 'EiB'];
 
 /** @param {number} value */
@@ -74,7 +76,9 @@ export const folderOf = (key) => key.slice(0, key.lastIndexOf('/', key.length - 
 
 /** Formats an error or a text from the server as sentences. Every error that the user sees passes through it. @param {any} failure */
 export function sentence(failure) {
-  const description = forConsole(causeOf(failure)).replace(/\b(\d{4,}) bytes\b/g, (_, bytes) => size(Number(bytes)));
+  const description = forConsole(causeOf(failure))
+    .replace(/\b(\d{4,}) bytes\b/g, (_, bytes) => size(Number(bytes)))
+    .replace(SERVER_UUID, '$1');
   const whole = description.charAt(0).toUpperCase() + description.slice(1);
   return [/[.!?…]$/.test(whole) ? whole : `${whole}.`, NEXT_STEPS[failure?.code]].filter(Boolean).join(' ');
 }

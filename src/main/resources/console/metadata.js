@@ -73,6 +73,9 @@ export async function changeMetadata(bucket, object, { type, metadata, tags }) {
   /** @type {Record<string, string>} */
   const headers = { 'Content-Type': type, 'x-amz-metadata-directive': 'REPLACE' };
   for (const { name, value } of metadata) {
+    if (!/^[\w!#$%&'*+.^`|~-]+$/.test(name)) {
+      throw new Error(`The metadata name “${name}” cannot be sent in an HTTP header. Use letters, digits and hyphens, without spaces`);
+    }
     const lower = name.toLowerCase();
     // The browser sets Cache-Control itself, so the server takes the object's value from another header.
     headers[lower === 'cache-control' ? `x-flare-${lower}` : KEPT.includes(lower) ? lower : USER + lower] = encodeWords(value);

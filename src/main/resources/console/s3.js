@@ -86,7 +86,7 @@ export function s3(method, bucket, key, { query, headers = {}, body = null, sign
         resolve(response);
       }
     };
-    request.onerror = () => reject(new Unreachable());
+    request.onerror = () => reject(new Unreachable(method));
     request.onabort = () => reject(new DOMException('cancelled', 'AbortError'));
     request.onloadend = () => signal?.removeEventListener('abort', abort);
     signal?.addEventListener('abort', abort);

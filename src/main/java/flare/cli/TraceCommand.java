@@ -175,8 +175,7 @@ final class TraceCommand implements Callable<Integer> {
                 record.path("operation").asText(),
                 record.path("bucket").asText("-")
                         + (record.has("key") ? "/" + record.path("key").asText() : ""),
-                record.path("user").asText(record.path("identity").asText("-")) + "@"
-                        + record.path("remote").asText(),
+                sender(record) + "@" + record.path("remote").asText(),
                 Text.bytes(record.path("bytesIn").asLong()
                         + record.path("bytesOut").asLong()),
                 millis + " ms");
@@ -190,6 +189,19 @@ final class TraceCommand implements Callable<Integer> {
                         ? System.lineSeparator() + "    "
                                 + Text.printable(record.path("denied").asText())
                         : "");
+    }
+
+    /** Returns the user or identity, or else the access key that the request claimed. */
+    private static String sender(JsonNode record) {
+        String user = record.path("user").asText();
+        if (!user.isEmpty()) {
+            return user.equals("root") || user.equals("anonymous") ? "user:" + user : user;
+        }
+        return record.path("identity")
+                .asText(
+                        record.has("accessKey")
+                                ? "key:" + record.path("accessKey").asText()
+                                : "-");
     }
 
     private static Instant arrival(JsonNode record) {

@@ -37,7 +37,7 @@ final class TraceDetails {
     synchronized void setError(FlareException error) {
         if (error.getCause() instanceof PolicyDenial denial) {
             denied = denial.explanation();
-        } else if (error.fault() == Fault.ACCESS_DENIED) {
+        } else if (error.fault() == Fault.ACCESS_DENIED || error.fault() == Fault.UNKNOWN_ACCESS_KEY) {
             denied = String.valueOf(error.getMessage());
         }
     }

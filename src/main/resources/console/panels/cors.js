@@ -31,7 +31,7 @@ class Cors extends Panel {
       return;
     }
     const rules = JSON.parse(value);
-    if (!Array.isArray(rules)) {
+    if (!Array.isArray(rules) || rules.some((rule) => rule?.constructor !== Object)) {
       throw new Error('The CORS configuration must be a JSON array of rules, as in the example.');
     }
     await putXml(this.bucket, '', 'cors', `<CORSConfiguration>${rules.map(xmlOf).join('')}</CORSConfiguration>`);

@@ -45,7 +45,7 @@ class Checks extends Part {
         (
           /** @type {any} */ each,
         ) => html`<li class="finding">${badge(each.severity === 'FAIL' ? 'Failed' : 'Warning', each.severity === 'FAIL' ? 'bad' : 'warn')}
-          <div><strong>${each.subject || each.check}</strong>: ${each.value}<br /><span class="muted">${each.wayOut}</span></div></li>`,
+          <div><strong>${each.subject || each.check}</strong>: ${each.value}<br /><span class="muted">${each.wayOut && sentence(each.wayOut)}</span></div></li>`,
       ),
     };
   }

@@ -1,5 +1,6 @@
 /** The overview's disk tiles, and the progress of a rebuild or a recode. */
 import { html, nothing } from 'lit';
+import { forConsole } from '../advice.js';
 import { byMachine, machine, place, sharedDisk } from '../disks.js';
 import { date, duration, size } from '../format.js';
 import { badge, bar } from './blocks.js';
@@ -57,14 +58,14 @@ function state(node, nodes) {
   return node.usable ? badge('Healthy', 'good') : badge('Full', 'warn');
 }
 
-/** Renders the progress of the current or a recent rebuild. @param {any} rebuild */
-export function rebuildProgress(rebuild) {
+/** Renders the progress of the current or a recent rebuild. @param {any} rebuild @param {boolean} isPaused */
+export function rebuildProgress(rebuild, isPaused) {
   if (!rebuild) {
     return nothing;
   }
   const totals = rebuild.doneBytes ? `: ${size(rebuild.doneBytes)} in ${duration(rebuild.workedSeconds)}` : '';
   const finished = rebuild.state === 'finished';
-  const description = finished ? `Finished ${date(rebuild.finishedAt)}${totals}` : progressText(rebuild, 'waiting');
+  const description = finished ? `Finished ${date(rebuild.finishedAt)}${totals}` : progressText(rebuild, isPaused ? 'paused' : 'waiting');
   return progress('Rebuild', rebuild, description);
 }
 
@@ -74,7 +75,7 @@ export function recodeProgress(recode) {
     return nothing;
   }
   const title = recode.coding === 'off' ? 'Recode to copies' : `Recode to ${recode.coding}`;
-  return progress(title, recode, progressText(recode, recode.waitingFor ? `waiting: ${recode.waitingFor}` : recode.state));
+  return progress(title, recode, progressText(recode, recode.waitingFor ? `waiting: ${forConsole(recode.waitingFor)}` : recode.state));
 }
 
 /** @param {any} work @param {string} withoutEstimate the text to show if the remaining time is unknown */

@@ -60,7 +60,7 @@ class Notifications extends EventsScreen {
           Skipped: number(delivery.skipped),
           Replayed: replayed !== null && count(replayed, 'object'),
         })}
-        ${error ? note(error, 'bad') : nothing} ${delivery.alarms.map((alarm) => note(sentence(alarm.problem), 'warn'))}
+        ${error ? note(sentence(error), 'bad') : nothing} ${delivery.alarms.map((alarm) => note(sentence(alarm.problem), 'warn'))}
         <div class="actions">
           ${delivery.state === 'paused' ? this.button('Resume', () => post('resume', delivery)) : this.button('Pause', () => post('pause', delivery))}
           ${bucketDeleted ? nothing : this.replayButton(delivery)}

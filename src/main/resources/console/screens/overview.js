@@ -1,4 +1,5 @@
 import { html, nothing } from 'lit';
+import { forConsole } from '../advice.js';
 import { admin, has } from '../api.js';
 import { sharedDisk } from '../disks.js';
 import { count, number, sentence, size } from '../format.js';
@@ -12,9 +13,13 @@ import { Part, Poll } from '../parts/part.js';
 import { diskTiles, hasListedDisks, rebuildProgress, recodeProgress } from '../parts/protection.js';
 import { RATES, rates } from '../rates.js';
 
+/** @type {import('../health.js').Concern} */
+const HEALING_PAUSED = { kind: 'warn', title: 'Healing is paused', description: 'Resume it on the Jobs screen.', href: '#/work' };
+
 /** Shows the cluster's health, storage usage, free space and request rates. */
 class Overview extends Part {
   status = new Poll(this, (signal) => admin('status', { signal }), 5);
+  healing = new Poll(this, (signal) => admin('repair', { signal }), 5);
   space = new Poll(this, (signal) => admin('space?limit=10000', { signal }), 30);
   bucketHistories = new Poll(this, listHistories, 30);
   history = new Poll(this, (signal) => (has('figures') ? admin(`figures?since=${anHourAgo()}`, { signal }) : null), 10);
@@ -24,12 +29,15 @@ class Overview extends Part {
   }
 
   render() {
-    const status = this.status.value;
+    const status = this.status.value && { ...this.status.value, isHealingPaused: this.healing.value?.state === 'paused' };
+    if (!status && this.status.failure) {
+      return html`${heading('Overview')}${errorNote(this.status.failure)}`;
+    }
     return html`${heading('Overview')}
       <div class="stack wide">
-        ${errorNote(this.status.failure)} ${status ? this.state(status) : html`<div class="card pad">${waiting(2)}</div>`}
-        <div class="metrics">${this.storage(status?.space)} ${this.objects()} ${this.survives(status)}</div>
-        ${rebuildProgress(status?.rebuild)} ${recodeProgress(status?.recode)}
+        ${errorNote(this.status.failure ?? this.space.failure ?? this.history.failure)} ${status ? this.state(status) : html`<div class="card pad">${waiting(2)}</div>`}
+        <div class="metrics">${status && !status.space ? nothing : this.storage(status?.space)} ${this.objects()} ${this.survives(status)}</div>
+        ${rebuildProgress(status?.rebuild, status?.isHealingPaused)} ${recodeProgress(status?.recode)}
         ${status && hasListedDisks(status) ? diskTiles(status) : nothing}
         ${this.load()}
         ${status && !hasListedDisks(status) ? this.nodes(status.nodes) : nothing}
@@ -38,8 +46,8 @@ class Overview extends Part {
 
   /** @param {any} status */
   state(status) {
-    const found = concerns(status);
-    const repairing = repair(status);
+    const found = [...concerns(status), ...(status.isHealingPaused ? [HEALING_PAUSED] : [])];
+    const repairing = repair(status).replace('is waiting', status.isHealingPaused ? 'is paused' : '$&');
     const worst = found[0]?.kind ?? '';
     const complete = hasStripes(status) ? 'Every object has all of its copies and shards.' : 'Every object has all of its copies.';
     const { title, more } = {
@@ -87,13 +95,13 @@ class Overview extends Part {
     }
     const [, failures, normal, causes] = /^(.*?)(?: \((normally .*?)\))?(?:: (.*))?$/.exec(status.survives.summary) ?? [];
     const details = [normal, causes].filter(Boolean).map((detail) => html`<p>${sentence(detail)}</p>`);
-    return this.metric('Survives', failures, details);
+    return this.metric('Survives', forConsole(failures ?? ''), details);
   }
 
   objects() {
     const space = this.space.value;
     if (!space) {
-      return this.metric('Objects', '', waiting(2));
+      return this.space.failure ? nothing : this.metric('Objects', '', waiting(2));
     }
     const sum = (/** @type {string} */ field) =>
       space.buckets.reduce((/** @type {number} */ all, /** @type {any} */ each) => all + each[field], 0);
@@ -109,7 +117,9 @@ class Overview extends Part {
   /** Renders this server's requests, transfers, latency and errors for the last hour. */
   load() {
     if (has('figures') && this.history.value === undefined) {
-      return html`<div class="metrics charts">${RATES.map(([, title]) => this.metric(title, '', waiting(4)))}</div>`;
+      return this.history.failure
+        ? nothing
+        : html`<div class="metrics charts">${RATES.map(([, title]) => this.metric(title, '', waiting(4)))}</div>`;
     }
     const metrics = rates(this.history.value);
     return metrics.length === 0

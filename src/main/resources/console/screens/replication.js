@@ -59,7 +59,7 @@ class Replication extends EventsScreen {
           'Lost changes': number(entry.lostChanges),
           Scanned: scannedVersions !== null && count(scannedVersions, 'version'),
         })}
-        ${error ? note(error, 'bad') : nothing} ${alarm && alarm !== error ? note(sentence(alarm), 'warn') : nothing}
+        ${error ? note(sentence(error), 'bad') : nothing} ${alarm && alarm !== error ? note(sentence(alarm), 'warn') : nothing}
         ${entry.rules.some((rule) => rule.enabled) ? nothing : note('All rules for this destination are disabled, so nothing is replicated.', 'warn')}
         ${entry.lacksReplicas ? note('The destination lacks versions that came from another site. Resync with replicas to send them.', 'warn') : nothing}
         ${entry.failures.length > 0 ? failures(entry) : nothing}

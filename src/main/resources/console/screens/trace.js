@@ -8,6 +8,9 @@ const MAX_ROWS = 200;
 const SLOW_MILLIS = 500;
 const PHASES = ['authorize', 'receive', 'process', 'send'];
 
+/** Badges, so that no user name can look like one of them. @type {Record<string, unknown>} */
+const IDENTITIES = { root: badge('Root account'), anonymous: badge('Anonymous') };
+
 /** The query parameter and the label of each filter. */
 const FILTERS = [
   ['bucket', 'Bucket'],
@@ -100,12 +103,14 @@ class Trace extends Part {
   row(request) {
     const isSlow = request.millis >= SLOW_MILLIS || this.filter['min-millis'];
     const phases = isSlow && PHASES.map((phase) => `${phase} ${request[`${phase}Millis`] ?? 0} ms`).join(', ');
+    const claim =
+      !request.identity && request.accessKey && `Sent with the key ${request.accessKey} of ${request.keyOwner ?? 'the root account'}`;
     return html`<tr>
       <th scope="row">${request.operation} ${[request.bucket, request.key].filter(Boolean).join('/')}
-        ${[request.denied ?? request.error, phases].filter(Boolean).map((detail) => html`<div class="small muted">${detail}</div>`)}</th>
+        ${[request.denied ?? request.error, claim, phases].filter(Boolean).map((detail) => html`<div class="small muted">${detail}</div>`)}</th>
       <td>${badge(request.status, request.status >= 500 ? 'bad' : request.status >= 400 ? 'warn' : 'good')}</td>
       <td class="number">${number(request.millis)} ms</td>
-      <td class="extra">${request.user ?? request.identity}<div class="small muted">${request.remote}</div></td>
+      <td class="extra">${request.user ?? IDENTITIES[request.identity]}<div class="small muted">${request.remote}</div></td>
       <td class="number extra">${moment(request.time)}<div class="small muted">${request.machine}</div></td>
     </tr>`;
   }

@@ -1,4 +1,5 @@
 import { html, nothing } from 'lit';
+import { forConsole } from '../advice.js';
 import { admin } from '../api.js';
 import { ago, count, duration, number, sentence, size } from '../format.js';
 import { dataLoss, healsNothing, WORKERS } from '../health.js';
@@ -50,6 +51,9 @@ class Work extends Part {
   }
 
   render() {
+    if (!this.status.value && this.status.failure) {
+      return html`${heading('Background jobs')}${errorNote(this.status.failure)}`;
+    }
     return html`${heading('Background jobs')}
       <div class="stack wide">
         ${errorNote(this.status.failure)}
@@ -68,6 +72,11 @@ class Work extends Part {
     </section>`;
   }
 
+  /** @param {string} title @param {Poll<any>} poll */
+  unloaded(title, poll) {
+    return this.job(title, nothing, poll.failure ? errorNote(poll.failure) : waiting(2), nothing);
+  }
+
   /** @param {string} label @param {string} path @param {string} done @param {Poll<any>} shows */
   button(label, path, done, shows) {
     return ifMayChange(
@@ -78,7 +87,7 @@ class Work extends Part {
   repairing() {
     const repair = this.repair.value;
     if (!repair) {
-      return this.job('Healing', nothing, waiting(2), nothing);
+      return this.unloaded('Healing', this.repair);
     }
     const heal = repair.workers.find((/** @type {any} */ each) => each.name === 'heal');
     const left = heal?.secondsLeft && !healsNothing(heal) ? `, about ${duration(heal.secondsLeft)} left` : '';
@@ -99,7 +108,7 @@ class Work extends Part {
   scrubbing() {
     const scrub = this.scrub.value;
     if (!scrub) {
-      return this.job('Scrub', nothing, waiting(2), nothing);
+      return this.unloaded('Scrub', this.scrub);
     }
     const { pass, last } = scrub;
     const paused = scrub.state === 'paused';
@@ -120,7 +129,7 @@ class Work extends Part {
   balancing() {
     const balance = this.balance.value;
     if (!balance) {
-      return this.job('Rebalance', nothing, waiting(2), nothing);
+      return this.unloaded('Rebalance', this.balance);
     }
     const moving = balance.state === 'moving';
     return this.job(
@@ -136,7 +145,7 @@ class Work extends Part {
   expiring() {
     const lifecycle = this.lifecycle.value;
     if (!lifecycle) {
-      return this.job('Lifecycle rules', nothing, waiting(2), nothing);
+      return this.unloaded('Lifecycle rules', this.lifecycle);
     }
     const { state, buckets, last } = lifecycle;
     const deleted = last ? last.objects + last.noncurrent + last.deleteMarkers + last.uploads : 0;
@@ -178,7 +187,7 @@ class Work extends Part {
             <thead><tr><th>Job</th><th class="number">Remaining</th><th class="number extra">Per second</th><th class="number">Time left</th></tr></thead>
             <tbody>${busy.map(
               (/** @type {any} */ each) => html`<tr>
-                <th scope="row">${WORKERS[each.name] ?? each.name}<div class="small muted">${each.alarm ? note(sentence(each.alarm), 'bad') : each.note}</div></th>
+                <th scope="row">${WORKERS[each.name] ?? each.name}<div class="small muted">${each.alarm ? note(sentence(each.alarm), 'bad') : forConsole(each.note)}</div></th>
                 <td class="number">${each.left < 0 ? '–' : amount(each, each.left)}</td>
                 <td class="number extra">${amount(each, each.name === 'heal' && healsNothing(each) ? 0 : Math.round(each.perSecond))}</td>
                 <td class="number">${each.secondsLeft === null ? '–' : duration(each.secondsLeft)}</td>

@@ -68,13 +68,10 @@ class LostDiskTest {
                 node.start().awaitLive();
                 await().atMost(LIMIT)
                         .until(() -> successor(api, old).path("usable").asBoolean());
-                JsonNode now = successor(api, old);
                 await().atMost(LIMIT)
                         .untilAsserted(
                                 () -> assertThat(byId(api, old).path("reason").asText())
-                                        .contains("Expected data node "
-                                                + byId(api, old).path("uuid").asText())
-                                        .contains("found " + now.path("uuid").asText()));
+                                        .contains("a different node responds", "disk was replaced"));
                 JsonNode lost = byId(api, old);
                 assertThat(lost.path("state").asText()).isEqualTo("active");
                 assertThat(lost.path("usable").asBoolean()).isFalse();

@@ -64,6 +64,10 @@ public final class UserAdministration {
     }
 
     public CompletionStage<IssuedKey> add(UserName name, NewUser request) {
+        if (name.value().equals("root")) {
+            throw new FlareException(
+                    Fault.INVALID_ARGUMENT, "The name root is reserved for the root account. Choose another name");
+        }
         String requestedId = request.id();
         CanonicalId id = requestedId == null ? random.id() : validated(() -> new CanonicalId(requestedId));
         if (id.value().equals(rootId)) {

@@ -11,12 +11,15 @@ public final class AuditIdentity {
     private AuditIdentity() {}
 
     /**
-     * Records the access key that a request claims, before the claim is verified. An unknown key is omitted, because it
-     * may be a secret key that was entered in the wrong field.
+     * Records the access key that a request claims, and its owner, before the claim is verified. An unknown key is
+     * omitted, because it may be a secret key that was entered in the wrong field.
      */
     public static void recordClaim(AuditEntry entry, AccessKeyId accessKey, Optional<Accounts.Account> account) {
         if (account.isPresent()) {
             entry.set(AuditField.ACCESS_KEY, accessKey.text());
+            if (account.get().principal() instanceof Principal.User owner) {
+                entry.set(AuditField.KEY_OWNER, owner.info().name().value());
+            }
             account.get().session().ifPresent(session -> recordSession(entry, session.claims()));
         }
     }
@@ -44,8 +47,9 @@ public final class AuditIdentity {
                         entry.set(AuditField.ACCESS_KEY, known.accessKey().text()));
     }
 
+    /** Records an authenticated user. The owner of the key is then omitted, because it is the same user. */
     public static void recordUser(AuditEntry entry, String name) {
-        entry.set(AuditField.IDENTITY, "user").set(AuditField.USER, name);
+        entry.set(AuditField.IDENTITY, "user").set(AuditField.USER, name).set(AuditField.KEY_OWNER, "");
     }
 
     /** Records an account at an identity provider, whose token has been verified. */

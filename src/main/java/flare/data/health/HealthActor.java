@@ -175,8 +175,7 @@ final class HealthActor extends AbstractBehavior<HealthActor.Command> {
             markUnhealthy(
                     probe,
                     false,
-                    "a different node responds at " + node.url() + ": expected " + node.uuid() + ", found "
-                            + probe.uuid());
+                    "a different node responds at " + node.url() + ", probably because its disk was replaced");
         } else if (probe.incarnation() < node.incarnation()) {
             markUnhealthy(
                     probe,

@@ -73,7 +73,7 @@ final class NodeCaller {
     private HealthResponse checkIdentity(HealthResponse response) {
         if (!response.health.uuid().equals(uuid)) {
             throw new DataNodeException(
-                    Kind.REFUSED, "Expected data node " + uuid + " at " + url + ", found " + response.health.uuid());
+                    Kind.REFUSED, "a different node responds at " + url + ", probably because its disk was replaced");
         }
         return response;
     }

@@ -11,6 +11,7 @@ public enum AuditField {
     IDENTITY("identity"),
     USER("user"),
     ACCESS_KEY("accessKey"),
+    KEY_OWNER("keyOwner"),
     PARENT_ACCESS_KEY("parentAccessKey"),
     SESSION_NAME("sessionName"),
     PROVIDER("provider"),

@@ -9,7 +9,8 @@ import java.util.stream.Stream;
 /**
  * Selects the requests of a trace. An empty text matches every request.
  *
- * @param user a user name, {@code root}, {@code anonymous} or an access key
+ * @param user a user name, {@code root}, {@code anonymous} or an access key. A name also matches the rejected
+ *     requests that were sent with the user's keys.
  * @param status a code such as {@code 403}, or a class such as {@code 5xx}
  */
 public record TraceFilter(String bucket, String user, String status, long minMillis) {
@@ -26,7 +27,7 @@ public record TraceFilter(String bucket, String user, String status, long minMil
                 && Integer.toString(request.status()).startsWith(status.replace("x", ""))
                 && (bucket.isEmpty() || bucket.equals(fields.get(AuditField.BUCKET)))
                 && (user.isEmpty()
-                        || Stream.of(AuditField.USER, AuditField.IDENTITY, AuditField.ACCESS_KEY)
+                        || Stream.of(AuditField.USER, AuditField.IDENTITY, AuditField.ACCESS_KEY, AuditField.KEY_OWNER)
                                 .map(fields::get)
                                 .anyMatch(user::equals));
     }

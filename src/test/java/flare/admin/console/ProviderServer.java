@@ -41,6 +41,7 @@ final class ProviderServer implements AutoCloseable {
                 settings("corp", corp) + settings("broken", broken) + """
                 flare.oidc.k8s { issuer = "%s", audience = flare }
                 flare.http.access-log = true
+                flare.http.trusted-proxies = ["127.0.0.1"]
                 flare.audit.file = "%s"
                 """.formatted(k8s.issuer(), auditFile));
         root = new Browser().page(flare.admin(), ROOT_KEY);

@@ -85,6 +85,26 @@ class ShareTest {
     }
 
     @Test
+    void linkStopsWorkingWhenItExpires() throws Exception {
+        page.send("PUT", "/console/s3/mine/brief", Map.of(), "brief");
+        String brief = share("bucket", "mine", "key", "brief", "seconds", 1)
+                .json()
+                .path("url")
+                .asText();
+        String lasting = share("bucket", "mine", "key", "brief", "seconds", 600)
+                .json()
+                .path("url")
+                .asText();
+
+        Thread.sleep(2100);
+
+        HttpResponse<String> expired = open(brief);
+        assertThat(expired.statusCode()).isEqualTo(403);
+        assertThat(expired.body()).contains("expired");
+        assertThat(open(lasting).body()).isEqualTo("brief");
+    }
+
+    @Test
     void linkOpensTheSharedVersion() throws Exception {
         String first =
                 page.send("PUT", "/console/s3/mine/report", Map.of(), "first").header("x-amz-version-id");

@@ -25,6 +25,7 @@ import flare.auth.sigv4.WireRequest;
 import flare.cli.FlareCommand;
 import flare.s3.StsClient;
 import flare.telemetry.audit.AuditLines;
+import flare.util.Json;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -157,6 +158,29 @@ class SingleSignOnTest {
             server.admin("PUT", "users/anna@corp/end-sessions", "");
             assertThat(anna.get("/console/me").status()).isEqualTo(401);
             assertError(server.open(links.get(0)), 400, "InvalidToken");
+        }
+
+        @Test
+        void worksBehindAnHttpsProxyWithSecureCookies() throws IOException {
+            Page far = page.at("flare.example.com");
+            Map<String, String> https = Map.of("X-Forwarded-For", "192.0.2.1", "X-Forwarded-Proto", "https");
+            Map<String, String> http = Map.of("X-Forwarded-For", "192.0.2.1", "X-Forwarded-Proto", "http");
+            String address = "https://flare.example.com/flare/console/";
+            String begin = new String(Json.bytes(Map.of("provider", "corp", "page", address)), UTF_8);
+            assertError(far.send("POST", "/console/login/oidc", http, begin), 403, "https://");
+
+            Response begun = require(far.send("POST", "/console/login/oidc", https, begin));
+            String url = begun.json().path("url").asText();
+            assertThat(url).contains("redirect_uri=" + URLEncoder.encode(address, UTF_8));
+            assertThat(begun.header("set-cookie")).endsWith("; Secure");
+            String returned =
+                    new String(Json.bytes(server.corp.authorize(url, person("paula", STAFF), Map.of())), UTF_8);
+            Response finished = require(far.send("POST", "/console/login/oidc/finish", https, returned));
+
+            assertThat(finished.header("set-cookie").split(", ")).allMatch(cookie -> cookie.endsWith("; Secure"));
+            assertThat(far.send("GET", "/console/s3/photos/a", https, "").text())
+                    .isEqualTo("text");
+            assertThat(far.send("GET", "/console/me", http, "").status()).isEqualTo(403);
         }
 
         @Test

@@ -216,8 +216,16 @@ class IdentityRoutesTest extends IdentityRoutesFixture {
             assertThat(ok("GET", "/admin/users/" + root).path("reason").asText())
                     .isEqualTo("Allowed, because root needs no permission");
         }
-        ok("PUT", "/admin/users/root", "{'noKey':true}");
+        assertThat(errorOf(400, send("PUT", "/admin/users/root", "{}"))).contains("reserved for the root account");
+
+        // Earlier versions accepted the name, and such a user keeps working.
+        UserProfile profile = new UserProfile(
+                new CanonicalId("c".repeat(64)), new UserName("root"), Optional.empty(), Optional.empty());
+        users.create(profile, Optional.empty()).toCompletableFuture().join();
         assertThat(ok("GET", "/admin/users/root" + question).path("allowed").asBoolean())
                 .isFalse();
+        ok("PUT", "/admin/users/root/attached-policies/readonly");
+        assertThat(ok("GET", "/admin/users/root" + question).path("allowed").asBoolean())
+                .isTrue();
     }
 }

@@ -202,7 +202,9 @@ class NodeMapActorTest {
         tick();
         assertThat(candidates()).containsExactly(candidate(ONE, false));
         NodeView view = map.find(ONE.id()).orElseThrow();
-        assertThat(view.reason()).contains("a different node responds", "found " + stranger);
+        assertThat(view.reason())
+                .contains("a different node responds", "disk was replaced")
+                .doesNotContain(stranger.toString());
         assertThat(view.responding()).isFalse();
     }
 
