@@ -115,7 +115,7 @@ test('generates the same client configurations as the CLI', { skip: process.env.
 
 test('says first that data cannot be rebuilt, and promises no healing', () => {
   const alarm = 'some data cannot be rebuilt, because too many disks have failed';
-  const heal = { name: 'heal', state: 'idle', secondsLeft: 333, alarm };
+  const heal = { name: 'heal', state: 'idle', secondsLeft: 333, alarm, alarmKind: 'unreadable_data' };
   const status = {
     obstacles: [],
     warnings: [],
@@ -128,5 +128,8 @@ test('says first that data cannot be rebuilt, and promises no healing', () => {
     [alarm, 'It held 31 chunks. If you can, bring its disk back with its data.'],
   );
   assert.match(repair(status), /Check the disks/);
-  assert.equal(repair({ ...status, workers: [{ ...heal, alarm: null }] }), '93 chunks have too few copies. Healing is waiting.');
+  assert.equal(
+    repair({ ...status, workers: [{ ...heal, alarm: null, alarmKind: null }] }),
+    '93 chunks have too few copies. Healing is waiting.',
+  );
 });

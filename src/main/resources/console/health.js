@@ -88,8 +88,8 @@ const healWorker = (status) => status.workers.find((/** @type {any} */ worker) =
 
 /** Returns the alarm about data that cannot be rebuilt, or an empty string. @param {any} status @returns {string} */
 export function dataLoss(status) {
-  const alarm = healWorker(status)?.alarm ?? '';
-  return alarm.startsWith('some data cannot be rebuilt') ? alarm : '';
+  const heal = healWorker(status);
+  return heal?.alarmKind === 'unreadable_data' ? heal.alarm : '';
 }
 
 /** Returns true if the heal worker is not working. No end time can be estimated then. @param {any} heal */

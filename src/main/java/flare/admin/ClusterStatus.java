@@ -117,6 +117,11 @@ public final class ClusterStatus implements ProcessStatus {
 
     @Override
     public CompletionStage<Status> status() {
+        return statusWithout(Set.of());
+    }
+
+    /** Returns the status without the warnings of the given kinds. */
+    public CompletionStage<Status> statusWithout(Set<StatusWarning.Kind> omitted) {
         CompletableFuture<Optional<ClusterState>> cluster = reader.read(new Query.GetCluster());
         CompletableFuture<List<NodeStatus>> nodes = dataNodes.list();
         CompletableFuture<Query.Sessions> sessions = reader.read(new Query.ListSessions());
@@ -142,7 +147,7 @@ public final class ClusterStatus implements ProcessStatus {
                                         rebuild.join(),
                                         survival.join(),
                                         recode.join(),
-                                        history.join()))
+                                        history.join()), omitted)
                         : withoutMetadata(describeReadFailure(failure)));
     }
 
@@ -156,7 +161,7 @@ public final class ClusterStatus implements ProcessStatus {
             HistoryUsage history) {}
 
     private Status status(
-            Optional<ClusterState> cluster, List<NodeStatus> nodes, Query.Sessions sessions, Stored stored) {
+            Optional<ClusterState> cluster, List<NodeStatus> nodes, Query.Sessions sessions, Stored stored, Set<StatusWarning.Kind> omitted) {
         Query.Counts counts = stored.counts();
         boolean coded = !stored.stripes().bytesByScheme().isEmpty()
                 || cluster.flatMap(state -> state.settings().coding().scheme()).isPresent();
@@ -165,9 +170,12 @@ public final class ClusterStatus implements ProcessStatus {
         int level = cluster.map(ClusterState::featureLevel).orElse(FeatureLevel.SUPPORTED);
         Survives survives = SurvivalSummary.toJson(stored.survival(), new FailedDisks(nodes, clock).describe());
         SpaceTotals space = SpaceSums.of(stored.space(), nodes, cluster, dataNodes.writeQuorum());
-        List<String> warnings = new ArrayList<>(warnings(copies, coded, level, nodes, stored.recode()));
-        warnings.addAll(
-                stored.history().warnings(space.room(), metadata.shortage().isPresent()));
+        List<String> warnings = Stream.concat(
+                        warnings(copies, coded, level, nodes, stored.recode())
+                                .filter(warning -> !omitted.contains(warning.kind()))
+                                .map(StatusWarning::text),
+                        stored.history().warnings(space.room(), metadata.shortage().isPresent()).stream())
+                .toList();
         return new Status(
                 BuildInfo.version(),
                 cluster.map(SettingsAdministration::toJson).orElse(null),
@@ -221,7 +229,7 @@ public final class ClusterStatus implements ProcessStatus {
     }
 
     /** Returns warnings about risks of data loss and about partial outages. */
-    private List<String> warnings(int copies, boolean coded, int level, List<NodeStatus> nodes, RecodeStatus recode) {
+    private Stream<StatusWarning> warnings(int copies, boolean coded, int level, List<NodeStatus> nodes, RecodeStatus recode) {
         List<URI> urls = nodes.stream()
                 .filter(node -> !node.wasRemoved())
                 .map(node -> URI.create(node.url()))
@@ -234,13 +242,11 @@ public final class ClusterStatus implements ProcessStatus {
         Optional<String> diskLoss = DiskLossRisk.warning(copies, coded, nodes);
         Stream<String> export = recode.exportNeeded() ? Stream.of(recode.exportWarning()) : Stream.empty();
         return Stream.of(
-                        singleVoter.stream(),
-                        export,
+                        Stream.concat(singleVoter.stream(), export).map(StatusWarning::other),
                         keys.warnings().stream(),
-                        diskLoss.stream(),
-                        localWarnings.apply(nodes).stream())
-                .flatMap(Function.identity())
-                .toList();
+                        diskLoss.stream().map(text -> new StatusWarning(StatusWarning.Kind.DISK_LOSS, text)),
+                        localWarnings.apply(nodes).stream().map(StatusWarning::other))
+                .flatMap(Function.identity());
     }
 
     /** Counts the copies on lost nodes separately, because their chunks may not be in the repair queue yet. */

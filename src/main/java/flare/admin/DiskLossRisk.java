@@ -6,17 +6,12 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /** Detects that a single disk failure would lose data, for example because all data nodes share one disk. */
-public final class DiskLossRisk {
+final class DiskLossRisk {
 
     private static final String ADVICE =
             " Back up the objects to another place, or use separate disks (docs/disks.md) or several machines (docs/cluster.md).";
 
     private DiskLossRisk() {}
-
-    /** Returns true if the given status warning was produced by {@link #warning}. */
-    public static boolean isSubjectOf(String warning) {
-        return warning.endsWith(ADVICE);
-    }
 
     /** Returns a warning if only one copy is configured, if all copies are on one disk, or if listed disks share one. */
     static Optional<String> warning(int wantedCopies, boolean coded, List<NodeStatus> nodes) {

@@ -1,5 +1,6 @@
 package flare.admin;
 
+import flare.admin.doctor.Finding;
 import flare.admin.doctor.EncryptionKeyCheck;
 import flare.admin.json.EncryptedKey;
 import flare.admin.json.EncryptionStatus;
@@ -55,10 +56,12 @@ public final class KeyAdministration {
     }
 
     /** Returns warnings and remedies for the encryption keys, based on their last known state. */
-    List<String> warnings() {
-        return EncryptionKeyCheck.of(keys.known()).stream()
+    List<StatusWarning> warnings() {
+        EncryptionKeys.State state = keys.known();
+        Optional<Finding> missingKey = EncryptionKeyCheck.findMissingKey(state);
+        return EncryptionKeyCheck.of(state).stream()
                 .filter(finding -> finding.wayOut() != null)
-                .map(finding -> "encryption: " + finding.value() + ". " + finding.wayOut())
+                .map(finding -> new StatusWarning(missingKey.filter(finding::equals).isPresent() ? StatusWarning.Kind.MISSING_KEY : StatusWarning.Kind.OTHER, "encryption: " + finding.value() + ". " + finding.wayOut()))
                 .toList();
     }
 

@@ -29,15 +29,20 @@ final class SurvivalSummary {
                 survival.directories(),
                 survival.data().map(Tolerance::disks).orElse(null),
                 survival.metadata().disks(),
+                mayBeUnreadable(survival),
                 describe(survival, overall, normal, failedDisks));
+    }
+
+    private static boolean mayBeUnreadable(Survival survival) {
+        return survival.data().isPresent() && survival.spareNodes() < 0;
     }
 
     private static String describe(Survival survival, Tolerance overall, Tolerance normal, List<String> failedDisks) {
         boolean degraded = !survival.unavailableHolders().isEmpty()
                 || survival.voters().stream().anyMatch(voter -> !voter.available());
         List<String> notes = new ArrayList<>();
-        if (survival.data().isPresent() && survival.spareNodes() < 0) {
-            notes.add(Survives.MAY_BE_UNREADABLE);
+        if (mayBeUnreadable(survival)) {
+            notes.add("some objects may be unreadable ('flare fsck --disks' lists them)");
         }
         notes.addAll(failedDisks);
         int directories = survival.directories();

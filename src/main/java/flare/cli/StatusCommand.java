@@ -1,5 +1,6 @@
 package flare.cli;
 
+import picocli.CommandLine.Option;
 import flare.admin.doctor.Diagnosis;
 import flare.admin.http.LeaderProxy;
 import flare.admin.json.CertificateStatus;
@@ -42,6 +43,9 @@ final class StatusCommand implements Callable<Integer> {
     @Mixin
     private AdminConnection server;
 
+    @Option(names = "--all", description = "Also list the workers that have nothing to do.")
+    private boolean all;
+
     /**
      * The cluster's background work, which runs on the leader.
      *
@@ -75,7 +79,7 @@ final class StatusCommand implements Callable<Integer> {
     /** An older server reports only on itself, so this command asks the leader for the alarms. */
     private int showOlderServer(byte[] response) {
         Work work = work(server.read(response, Status.class));
-        Status status = server.show(response, work.fields(), Status.class, StatusCommand::printWithoutVerdict);
+        Status status = server.show(response, work.fields(), Status.class, this::printWithoutVerdict);
         work.unknown.ifPresent(why -> {
             server.printText(out -> {
                 out.println();
@@ -96,7 +100,7 @@ final class StatusCommand implements Callable<Integer> {
         return obstacles.isEmpty() && status.problem() != null ? List.of(status.problem()) : obstacles;
     }
 
-    private static void printWithoutVerdict(Status status, PrintWriter out) {
+    private void printWithoutVerdict(Status status, PrintWriter out) {
         // An alarm of the heal worker means that data is lost or stays unprotected, so it comes first.
         status.workers().stream()
                 .filter(worker -> worker.heals() && worker.alarm() != null)
@@ -108,7 +112,7 @@ final class StatusCommand implements Callable<Integer> {
         printDetails(status, out);
     }
 
-    private static void printDetails(Status status, PrintWriter out) {
+    private void printDetails(Status status, PrintWriter out) {
         out.println("server    flare " + status.version());
         Status.Raft raft = status.raft();
         if (raft == null && status.problem() == null) {
@@ -148,7 +152,18 @@ final class StatusCommand implements Callable<Integer> {
         }
         if (!status.workers().isEmpty()) {
             out.println();
-            workers(out, status.workers());
+            printWorkers(status.workers(), out);
+        }
+    }
+
+    private void printWorkers(List<WorkerStatus> workers, PrintWriter out) {
+        List<WorkerStatus> shown = workers.stream().filter(worker -> all || !worker.hasNothingToReport()).toList();
+        if (!shown.isEmpty()) {
+            workers(out, shown);
+        }
+        int hidden = workers.size() - shown.size();
+        if (hidden > 0) {
+            out.println(Text.count(hidden, "idle worker") + "; --all shows " + (hidden == 1 ? "it" : "them"));
         }
     }
 

@@ -1,5 +1,6 @@
 package flare.node;
 
+import flare.background.worker.Alarm;
 import flare.admin.BackgroundWork;
 import flare.admin.DiskCheckLines;
 import flare.admin.json.DiskComparison;
@@ -71,7 +72,9 @@ record RepairAdmin(Repair repair, ActorSystem<?> system) implements BackgroundWo
                 progress.perSecond(),
                 progress.estimatedEnd().map(Duration::toSeconds).orElse(null),
                 progress.note(),
-                progress.alarm().orElse(null));
+                progress.alarm().map(Alarm::text).orElse(null),
+ progress.alarm().map(alarm -> alarm.kind().label()).orElse(null),
+ progress.routineNote());
     }
 
     @Override

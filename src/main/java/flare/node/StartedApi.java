@@ -1,11 +1,11 @@
 package flare.node;
 
+import flare.admin.StatusWarning;
+import java.util.Set;
 import flare.admin.ApiProcess;
 import flare.admin.ClusterTrace;
-import flare.admin.DiskLossRisk;
 import flare.admin.OtherProcesses;
 import flare.admin.doctor.Doctor;
-import flare.admin.doctor.EncryptionKeyCheck;
 import flare.auth.iam.Logins;
 import flare.auth.iam.RootAccount;
 import flare.auth.iam.SessionIssuer;
@@ -67,14 +67,12 @@ record StartedApi(
 
     /** Logs the cluster's status warnings once at startup. */
     void warn() {
-        CompletionStage<List<String>> warnings =
-                admin.status().status().thenApply(status -> Objects.requireNonNullElse(status.warnings(), List.of()));
-        // Skip the disk-loss warning, because a single disk is the default. The status still shows it.
-        Await.orElse("Reading the status", warnings, READ_LIMIT, List.of()).stream()
-                // ObjectsFactory reports a missing key, after the other machines have had time to supply it.
-                .filter(warning -> !warning.contains(EncryptionKeyCheck.NOT_SUPPLIED))
-                .filter(warning -> !DiskLossRisk.isSubjectOf(warning))
-                .forEach(LOG::warn);
+        // A single disk is the default. ObjectsFactory reports a missing key, after the other machines have had time to
+        // supply it. The status still shows both.
+        CompletionStage<List<String>> warnings = admin.status()
+                .statusWithout(Set.of(StatusWarning.Kind.DISK_LOSS, StatusWarning.Kind.MISSING_KEY))
+                .thenApply(status -> Objects.requireNonNullElse(status.warnings(), List.of()));
+        Await.orElse("Reading the status", warnings, READ_LIMIT, List.of()).forEach(LOG::warn);
     }
 
     private List<String> notReadyReasons() {

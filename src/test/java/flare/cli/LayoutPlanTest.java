@@ -122,7 +122,7 @@ class LayoutPlanTest {
                 null,
                 null,
                 null,
-                new Survives(2, survivedMachines, 2, 1, 2, 2, 2, ""),
+                new Survives(2, survivedMachines, 2, 1, 2, 2, 2, false, ""),
                 new StripeStatus(stored, 0, 0),
                 null,
                 null,

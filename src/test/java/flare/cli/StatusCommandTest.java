@@ -34,6 +34,31 @@ class StatusCommandTest extends FlareCommandFixture {
     }
 
     @Test
+    void listsOnlyWorkersThatAreBusyWaitingPausedOrFailingUnlessAllAreRequested() {
+        response = """
+                {"version":"0.1.0","verdict":"HEALTHY","summary":"no failed checks","nodes":[],"workers":[
+                {"name":"heal","state":"busy","note":""},
+                {"name":"rebalance","state":"idle","note":"waiting for healing"},
+                {"name":"scrub","state":"idle","note":"paused"},
+                {"name":"events","state":"failing","note":""},
+                {"name":"node-sync","state":"idle","note":"","alarm":"a wrong disk"},
+                {"name":"lifecycle","state":"idle","note":"next pass at noon","routineNote":true},
+                {"name":"reclaim","state":"done","note":""}]}""";
+
+        assertThat(run("status")).isZero();
+        assertThat(out.toString())
+                .contains("heal", "rebalance", "scrub", "events", "node-sync")
+                .doesNotContain("lifecycle", "reclaim")
+                .contains("2 idle workers; --all shows them");
+
+        for (String option : new String[] {"--all", "--json"}) {
+            out.getBuffer().setLength(0);
+            assertThat(run("status", option)).isZero();
+            assertThat(out.toString()).contains("heal", "lifecycle", "reclaim").doesNotContain("idle workers");
+        }
+    }
+
+    @Test
     void showsTheCodingSchemeAndTheRebuild() {
         response = """
                 {"version":"0.1.0","cluster":{"id":"c","wantedCopies":3,"coding":"auto","codingScheme":"4+2",\

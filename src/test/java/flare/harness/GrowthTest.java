@@ -70,7 +70,7 @@ class GrowthTest {
 
         for (ServerProcess machine : machines) {
             assertThat(run(machine, "repair status")).contains("heal");
-            assertThat(run(machine, "status")).contains("heal");
+            assertThat(run(machine, "status --all")).contains("heal");
             assertThat(run(machine, "reclaim")).contains("Deleted");
             assertThat(machine.log()).doesNotContain("Copy the file encryption-key");
         }

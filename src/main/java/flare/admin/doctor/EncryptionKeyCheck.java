@@ -1,5 +1,6 @@
 package flare.admin.doctor;
 
+import java.util.Optional;
 import flare.object.EncryptionKeys;
 import flare.object.EncryptionKeys.State;
 import java.util.ArrayList;
@@ -8,10 +9,6 @@ import java.util.concurrent.CompletionStage;
 
 /** Checks that this process has the encryption key file, and that the file is not on a disk with encrypted data. */
 public final class EncryptionKeyCheck implements Check {
-
-    /** The end of the finding for a missing key. */
-    public static final String NOT_SUPPLIED =
-            " and no other process supplied it, so this process cannot read or write encrypted objects";
 
     private static final String NAME = "encryption key";
 
@@ -47,34 +44,17 @@ public final class EncryptionKeyCheck implements Check {
                     .toList();
         }
         List<Finding> findings = new ArrayList<>();
-        String cause = state.fileProblem().map(problem -> " (" + problem + ")").orElse("");
         if (!state.memoryOnly().isEmpty()) {
             findings.add(Finding.fail(
                     NAME,
                     state.file(),
                     "the key " + String.join(", ", state.memoryOnly()) + " is only in memory, not in the key file"
-                            + cause
+                            + cause(state)
                             + ". Do not restart this process: it would lose the key. Encrypted writes are suspended",
                     "Mount the key's disk, put the file back, or run 'flare encryption restore-key' to "
                             + "write it from memory"));
         }
-        List<String> lost = state.missing().stream()
-                .filter(key -> !state.memoryOnly().contains(key))
-                .toList();
-        if (!lost.isEmpty()) {
-            findings.add(Finding.fail(
-                    NAME,
-                    state.file(),
-                    "the key " + String.join(", ", lost) + " is missing" + cause + NOT_SUPPLIED,
-                    state.staticKey()
-                                    .map(key -> "The static key has the fingerprint " + key + ". ")
-                                    .orElse("")
-                            + "In a cluster, start the other machines, from which this one fetches the key. "
-                            + "If the missing key is a static key, restart with it in FLARE_STATIC_KEY or"
-                            + " MINIO_KMS_SECRET_KEY. Otherwise, it is in a key file. "
-                            + "Copy the file encryption-key from your backup, or from 'flare encryption export-key' on a machine that has it, to "
-                            + state.file()));
-        }
+        findMissingKey(state).ifPresent(findings::add);
         if (state.staticKey().isPresent()) {
             return findings.isEmpty()
                     ? List.of(ofStaticKey(state, state.staticKey().get()))
@@ -98,6 +78,33 @@ public final class EncryptionKeyCheck implements Check {
                                 : "each disk holds only a share of the key. Keep a backup from 'flare encryption "
                                         + "export-key': encrypted objects are lost without the key"))
                 : findings;
+    }
+
+    /** Returns the finding of {@link #of} about keys that this process lacks. */
+    public static Optional<Finding> findMissingKey(State state) {
+        List<String> lost = state.missing().stream()
+                .filter(key -> !state.memoryOnly().contains(key))
+                .toList();
+        if (lost.isEmpty()) {
+return Optional.empty();
+}
+return Optional.of(Finding.fail(
+                    NAME,
+                    state.file(),
+                    "the key " + String.join(", ", lost) + " is missing" + cause(state)
+ + " and no other process supplied it, so this process cannot read or write encrypted objects",
+                    state.staticKey()
+                                    .map(key -> "The static key has the fingerprint " + key + ". ")
+                                    .orElse("")
+                            + "In a cluster, start the other machines, from which this one fetches the key. "
+                            + "If the missing key is a static key, restart with it in FLARE_STATIC_KEY or"
+                            + " MINIO_KMS_SECRET_KEY. Otherwise, it is in a key file. "
+                            + "Copy the file encryption-key from your backup, or from 'flare encryption export-key' on a machine that has it, to "
+                            + state.file()));
+    }
+
+    private static String cause(State state) {
+        return state.fileProblem().map(problem -> " (" + problem + ")").orElse("");
     }
 
     private static String wayOffTheDisks(State state) {

@@ -32,7 +32,6 @@ public final class NodesCheck implements Check {
 
     private static final String NAME = "data node";
     private static final String COPIES = "copies";
-    private static final String NO_RESPONSE = "does not respond: ";
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
     private final Metadata metadata;
@@ -145,12 +144,13 @@ public final class NodesCheck implements Check {
                             lost(subject, node.info().id(), replaced.cursor().nodes())));
         }
         long sentMillis = clock.millis();
-        CompletionStage<List<Finding>> findings = withTimeout(node.health()).handle((report, failure) -> {
+        CompletableFuture<DataNodeReport> health = withTimeout(node.health()).toCompletableFuture();
+        CompletionStage<List<Finding>> findings = health.handle((report, failure) -> {
             if (report == null) {
                 return List.of(Finding.fail(
                         NAME,
                         subject,
-                        NO_RESPONSE + reason(failure),
+                        "does not respond: " + reason(failure),
                         isRejection(failure)
                                 ? "The node rejected the request. Make sure that both processes use "
                                         + "the same flare.cluster-secret. If a different node responds, check"
@@ -166,7 +166,7 @@ public final class NodesCheck implements Check {
                 ? findings
                 : findings.thenCombine(
                         measureFsync(subject, node.measure().get()),
-                        (before, syncs) -> before.stream().anyMatch(NodesCheck::isUnresponsive)
+                        (before, syncs) -> health.isCompletedExceptionally()
                                 ? before
                                 : Stream.concat(before.stream(), Stream.of(syncs))
                                         .toList());
@@ -185,10 +185,6 @@ public final class NodesCheck implements Check {
                         "lost",
                         "Restart the node or bring its disk back if possible. Otherwise, wait until repair has finished and run 'flare node remove "
                                 + node + "'");
-    }
-
-    private static boolean isUnresponsive(Finding finding) {
-        return finding.value().startsWith(NO_RESPONSE);
     }
 
     private static CompletionStage<Finding> measureFsync(String subject, Supplier<CompletionStage<SyncTimes>> measure) {

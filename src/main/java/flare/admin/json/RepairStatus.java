@@ -1,5 +1,6 @@
 package flare.admin.json;
 
+import flare.background.worker.Alarm;
 import java.util.List;
 
 /**
@@ -31,8 +32,7 @@ public record RepairStatus(String state, long lacking, long pulling, long freed,
     }
 
     private static WorkerStatus resumed(WorkerStatus worker) {
-        String alarm = worker.alarm();
-        return alarm != null && alarm.contains("'flare repair resume --orphans'")
+        return worker.hasAlarm(Alarm.Kind.DELETION_STOPPED)
                 ? new WorkerStatus(
                         worker.name(),
                         worker.state(),
@@ -41,7 +41,7 @@ public record RepairStatus(String state, long lacking, long pulling, long freed,
                         worker.perSecond(),
                         worker.secondsLeft(),
                         "resuming",
-                        null)
+null, null, false)
                 : worker;
     }
 }

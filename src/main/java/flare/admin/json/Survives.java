@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param directories the number of directories, which exceeds {@code disks} if directories share a disk
  * @param dataDisks the number of disks if the metadata is ignored, or null if the data nodes store nothing
  * @param metadataDisks the number of disks if only the metadata is considered
+ * @param mayBeUnreadable true if some objects are or may be unreadable, which the numbers account for
  * @param summary the result and its causes, for people
  */
 public record Survives(
@@ -22,14 +23,12 @@ public record Survives(
         int directories,
         @Nullable Integer dataDisks,
         int metadataDisks,
+        boolean mayBeUnreadable,
         String summary) {
-
-    /** The note in a summary whose numbers already account for unreadable objects. */
-    public static final String MAY_BE_UNREADABLE = "some objects may be unreadable ('flare fsck --disks' lists them)";
 
     /** Corrects the numbers for data that was found to be unreadable although the metadata records enough copies. */
     public Survives withUnreadableData() {
-        return summary.contains(MAY_BE_UNREADABLE)
+        return mayBeUnreadable
                 ? this
                 : new Survives(
                         0,
@@ -39,6 +38,7 @@ public record Survives(
                         0,
                         0,
                         metadataDisks,
+true,
                         "no further failure: some objects are already unreadable ('flare fsck --disks' lists them)");
     }
 }

@@ -1,6 +1,6 @@
 package flare.admin.json;
 
-import flare.model.DataLossAlarms;
+import flare.background.worker.Alarm;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,6 +14,8 @@ import org.jspecify.annotations.Nullable;
  * @param secondsLeft the estimated time to completion at that rate, or null if unknown
  * @param note the worker's current activity, reason for waiting or last failure; may be empty
  * @param alarm a problem that needs an operator's attention, or null
+ * @param alarmKind the label of the alarm's {@link Alarm.Kind}, or null if there is no alarm
+ * @param routineNote true if the note reports no pause or obstacle
  */
 public record WorkerStatus(
         String name,
@@ -23,7 +25,17 @@ public record WorkerStatus(
         double perSecond,
         @Nullable Long secondsLeft,
         String note,
-        @Nullable String alarm) {
+        @Nullable String alarm,
+        @Nullable String alarmKind,
+        boolean routineNote) {
+
+    public WorkerStatus {
+        // The previous release sends no kind. Each of its alarms about unreadable data has one of these phrases.
+        if (alarm != null && alarmKind == null) {
+            boolean unreadable = alarm.contains("no good copy") || alarm.contains("some data cannot be rebuilt");
+            alarmKind = (unreadable ? Alarm.Kind.UNREADABLE_DATA : Alarm.Kind.OTHER).label();
+        }
+    }
 
     /** Returns true for the worker that rebuilds missing copies and shards. */
     public boolean heals() {
@@ -32,7 +44,19 @@ public record WorkerStatus(
 
     /** Returns true if the alarm means that objects cannot be read. */
     public boolean reportsUnreadableData() {
-        return alarm != null && DataLossAlarms.matches(alarm);
+        return hasAlarm(Alarm.Kind.UNREADABLE_DATA);
+    }
+
+    boolean hasAlarm(Alarm.Kind kind) {
+        return kind.label().equals(alarmKind);
+    }
+
+    /** Returns true if the worker is neither busy, paused, waiting nor failing. */
+    public boolean hasNothingToReport() {
+        return !state.equals("busy")
+                && !state.equals("failing")
+                && alarm == null
+                && (note.isEmpty() || routineNote);
     }
 
     /** Returns true if this is the heal worker and it is not working. No end time can be estimated then. */

@@ -1,5 +1,6 @@
 package flare.background.history;
 
+import flare.background.worker.Alarm;
 import flare.background.repair.ReadabilityCheck;
 import flare.background.worker.BlockingMetadata;
 import flare.background.worker.Worker;
@@ -111,7 +112,7 @@ public final class HistoryJobWorker implements Worker {
 
     @Override
     public Stats stats() {
-        return new Stats(ended, running.size(), "", alarm);
+        return new Stats(ended, running.size(), "", alarm.map(Alarm::other));
     }
 
     /** Returns the job's next command, or empty if the job must wait. */

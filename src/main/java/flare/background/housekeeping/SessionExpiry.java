@@ -100,6 +100,6 @@ public final class SessionExpiry implements Worker {
 
     @Override
     public Stats stats() {
-        return new Stats(expired, 0, "live sessions: " + live, Optional.empty());
+        return new Stats(expired, 0, "live sessions: " + live, Optional.empty(), true);
     }
 }

@@ -1,5 +1,6 @@
 package flare.background.housekeeping;
 
+import flare.background.worker.Alarm;
 import flare.background.worker.BlockingMetadata;
 import flare.background.worker.Worker;
 import flare.config.ChangeSettings;
@@ -93,7 +94,7 @@ public final class TrimWorker implements Worker {
 
     @Override
     public Stats stats() {
-        return new Stats(deleted, pending.isEmpty() ? 0 : -1, alarm.isPresent() ? "" : warning.orElse(""), alarm);
+        return new Stats(deleted, pending.isEmpty() ? 0 : -1, alarm.isPresent() ? "" : warning.orElse(""), alarm.map(Alarm::other));
     }
 
     @Override

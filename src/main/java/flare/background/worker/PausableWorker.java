@@ -12,7 +12,7 @@ public final class PausableWorker implements Worker {
      * @param note the status text that a paused worker reports
      * @param alarm a problem to report to the operator while the worker is paused
      */
-    public record Flag(String name, String note, Optional<String> alarm) {
+    public record Flag(String name, String note, Optional<Alarm> alarm) {
 
         /** Returns a pause flag whose status text tells the operator to run {@code flare <command> resume}. */
         public static Flag resumedBy(String name, String command) {

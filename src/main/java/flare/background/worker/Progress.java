@@ -20,7 +20,8 @@ public record Progress(
         double perSecond,
         Optional<Duration> estimatedEnd,
         String note,
-        Optional<String> alarm) {
+        Optional<Alarm> alarm,
+        boolean routineNote) {
 
     public enum State {
         BUSY,
@@ -39,6 +40,6 @@ public record Progress(
         boolean predictable = state == State.BUSY && stats.left() > 0 && perSecond > MIN_RATE_PER_SECOND;
         Optional<Duration> end =
                 predictable ? Optional.of(Duration.ofSeconds((long) (stats.left() / perSecond))) : Optional.empty();
-        return new Progress(worker, state, stats.done(), stats.left(), perSecond, end, note, stats.alarm());
+        return new Progress(worker, state, stats.done(), stats.left(), perSecond, end, note, stats.alarm(), stats.routineNote());
     }
 }

@@ -43,7 +43,7 @@ public final class ProgressBoard {
                     "flare.repair.alarm",
                     "1 if the worker needs an operator's attention, otherwise 0",
                     worker,
-                    p -> p.alarm().map(text -> 1.0).orElse(0.0));
+                    p -> p.alarm().isPresent() ? 1.0 : 0.0);
         }
     }
 

@@ -72,9 +72,14 @@ public interface Worker {
      * @param left remaining units of work, or -1 if unknown
      * @param note one line on the current activity or the reason for waiting; may be empty
      * @param alarm a problem that needs an operator's attention
+     * @param routineNote true if the note reports no pause or obstacle, but only a fact such as the time of the next pass
      */
-    record Stats(long done, long left, String note, Optional<String> alarm) {
+    record Stats(long done, long left, String note, Optional<Alarm> alarm, boolean routineNote) {
 
         static final Stats NOTHING = new Stats(0, -1, "", Optional.empty());
+
+        public Stats(long done, long left, String note, Optional<Alarm> alarm) {
+            this(done, left, note, alarm, false);
+        }
     }
 }

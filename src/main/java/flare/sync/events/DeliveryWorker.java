@@ -1,5 +1,6 @@
 package flare.sync.events;
 
+import flare.background.worker.Alarm;
 import flare.background.worker.BlockingMetadata;
 import flare.background.worker.Worker;
 import flare.metadata.ChangeQuery;
@@ -166,7 +167,7 @@ public final class DeliveryWorker implements Worker {
                 delivered,
                 backlog,
                 stalled ? "some deliveries are paused or failing; see 'flare events status'" : "",
-                alarm);
+                alarm.map(Alarm::other));
     }
 
     @Override

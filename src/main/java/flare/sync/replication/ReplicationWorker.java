@@ -1,5 +1,6 @@
 package flare.sync.replication;
 
+import flare.background.worker.Alarm;
 import flare.background.worker.Worker;
 import flare.metadata.ChangeSignal;
 import flare.model.change.Subscription;
@@ -119,7 +120,7 @@ public final class ReplicationWorker implements Worker {
         long left = subscriptions.stream()
                 .mapToLong(each -> each.backlog().changes() + each.items().total())
                 .sum();
-        return new Stats(replicators == null ? 0 : replicators.countSent(), left, "", alarm);
+        return new Stats(replicators == null ? 0 : replicators.countSent(), left, "", alarm.map(Alarm::other));
     }
 
     @Override

@@ -29,7 +29,7 @@ final class IdleWork implements BackgroundWork {
 
     @Override
     public List<WorkerStatus> workers() {
-        return List.of(new WorkerStatus("heal", "busy", 40, 11, 2.5, 4L, "", null));
+        return List.of(new WorkerStatus("heal", "busy", 40, 11, 2.5, 4L, "", null, null, false));
     }
 
     @Override

@@ -1,5 +1,6 @@
 package flare.background.repair;
 
+import flare.background.worker.Alarm;
 import flare.background.repair.check.DiskFsck;
 import flare.background.repair.check.DiskRepair;
 import flare.background.repair.check.LostChunks;
@@ -124,6 +125,15 @@ public final class World {
                 Duration.ofDays(1),
                 Duration.ofHours(1),
                 new ByteSize(0));
+    }
+
+    /** Returns the text of the worker's alarm, which must have the given kind. */
+    public static String alarmOf(Worker worker, Alarm.Kind kind) {
+        Alarm alarm = worker.stats().alarm().orElseThrow();
+        if (alarm.kind() != kind) {
+            throw new AssertionError("Expected an alarm of the kind " + kind + ", but found " + alarm);
+        }
+        return alarm.text();
     }
 
     public MemoryNode node(int number) {

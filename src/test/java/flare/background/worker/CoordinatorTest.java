@@ -226,7 +226,7 @@ class CoordinatorTest {
 
         @Override
         public Stats stats() {
-            return new Stats(steps.get(), 10, "", Optional.of("look here"));
+            return new Stats(steps.get(), 10, "", Optional.of(Alarm.other("look here")));
         }
     }
 }

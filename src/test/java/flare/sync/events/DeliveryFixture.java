@@ -1,5 +1,6 @@
 package flare.sync.events;
 
+import flare.background.worker.Alarm;
 import flare.metadata.ChangeCommand;
 import flare.metadata.Command;
 import flare.metadata.state.StoredMetadata;
@@ -47,6 +48,6 @@ abstract class DeliveryFixture {
     }
 
     String alarm() {
-        return cluster.worker.stats().alarm().orElse("");
+        return cluster.worker.stats().alarm().map(Alarm::text).orElse("");
     }
 }

@@ -1,5 +1,6 @@
 package flare.background.repair.check;
 
+import flare.background.worker.Alarm;
 import flare.background.worker.BlockingMetadata;
 import flare.background.worker.SavedScan;
 import flare.background.worker.Worker;
@@ -106,7 +107,7 @@ public final class OrphanSweep implements Worker {
     private final List<String> skipped = new ArrayList<>();
     private Optional<Findings> lastPass = Optional.empty();
     private long nextPassNanos;
-    private Optional<String> alarm = Optional.empty();
+    private Optional<Alarm> alarm = Optional.empty();
     /** The id of the latest start request when the sweep stopped. Only a newer request restarts the sweep. */
     private OptionalLong startBeforeAlarm = OptionalLong.empty();
 
@@ -156,7 +157,7 @@ public final class OrphanSweep implements Worker {
     }
 
     public Optional<String> alarm() {
-        return alarm;
+        return alarm.map(Alarm::text);
     }
 
     public void passNow() {
@@ -308,8 +309,8 @@ public final class OrphanSweep implements Worker {
                 case UNLOCATED -> found.unlocated.add(page.get(i));
                 case IN_FLIGHT -> pass.inFlight += pass.freeing ? 0 : 1;
                 case UNKNOWN_SESSION ->
-                    stop("node " + visit.node() + " has chunk " + page.get(i)
-                            + " from an unknown session; the disk belongs to another cluster, or metadata was lost");
+                    stop(Alarm.other("node " + visit.node() + " has chunk " + page.get(i)
+                            + " from an unknown session; the disk belongs to another cluster, or metadata was lost"));
                 case LOCATED, PENDING, FREED -> {}
             }
         }
@@ -344,8 +345,8 @@ public final class OrphanSweep implements Worker {
         long inPass = (isLimited ? found.size() - expected : 0) + (pass.freeing ? pass.freed : pass.unexpected);
         long limit = Math.max(settings.orphanStopCount(), (long) (settings.orphanStopShare() * copies));
         if (!limitLifted && inPass > limit) {
-            stop("found more than " + Plurals.count(limit, "orphan") + ", most recently on node " + visit.node()
-                    + "; if they can be deleted, run 'flare repair resume --orphans'");
+            stop(Alarm.deletionStopped("found more than " + Plurals.count(limit, "orphan") + ", most recently on node " + visit.node()
+                    + "; if they can be deleted, run 'flare repair resume --orphans'"));
         } else if (pass.freeing) {
             freed += metadata.submit(new Command.FreeOrphans(visit.node(), found, term))
                     .size();
@@ -360,7 +361,7 @@ public final class OrphanSweep implements Worker {
         }
     }
 
-    private void stop(String reason) {
+    private void stop(Alarm reason) {
         saved.ifPresent(SavedScan::end);
         alarm = Optional.of(reason);
         node = null;
@@ -412,6 +413,6 @@ public final class OrphanSweep implements Worker {
     public Stats stats() {
         String note = alarm.map(reason -> "stopped")
                 .orElseGet(() -> node == null ? lastPass.map(Findings::summary).orElse("") : "node " + node.node());
-        return new Stats(freed, nodesLeft.size() + (node == null ? 0 : 1), note, alarm);
+        return new Stats(freed, nodesLeft.size() + (node == null ? 0 : 1), note, alarm, alarm.isEmpty() && node == null);
     }
 }

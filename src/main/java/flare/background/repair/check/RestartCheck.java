@@ -1,5 +1,6 @@
 package flare.background.repair.check;
 
+import flare.background.worker.Alarm;
 import flare.background.repair.check.RestartScan.Visit;
 import flare.background.repair.copies.BadCopyHandler;
 import flare.background.worker.BlockingMetadata;
@@ -11,7 +12,6 @@ import flare.data.DataNodes;
 import flare.metadata.Command;
 import flare.metadata.Query;
 import flare.metadata.WorkerCursor;
-import flare.model.DataLossAlarms;
 import flare.model.NodeId;
 import flare.model.NodeState;
 import flare.model.text.Plurals;
@@ -224,10 +224,10 @@ public final class RestartCheck implements Worker {
             note = "some copies on nodes " + waits.keySet() + " could not be checked or repaired; will retry later";
         }
         long without = damaged.values().stream().mapToLong(Long::longValue).sum();
-        Optional<String> alarm = without == 0
+        Optional<Alarm> alarm = without == 0
                 ? Optional.empty()
-                : Optional.of(Plurals.count(without, "chunk has", "chunks have") + " " + DataLossAlarms.NO_GOOD_COPY
-                        + " after a node restart; see the log for their ids");
+                : Optional.of(Alarm.unreadableData(Plurals.count(without, "chunk has", "chunks have")
+                        + " no good copy after a node restart; see the log for their ids"));
         return new Stats(done, now == null ? waits.size() : now.visits().size(), note, alarm);
     }
 }

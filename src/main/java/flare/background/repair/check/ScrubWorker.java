@@ -1,5 +1,6 @@
 package flare.background.repair.check;
 
+import flare.background.worker.Alarm;
 import flare.background.repair.copies.BadCopyHandler;
 import flare.background.repair.copies.ScrubPass;
 import flare.background.worker.BlockingMetadata;
@@ -7,7 +8,6 @@ import flare.background.worker.Worker;
 import flare.metadata.Command;
 import flare.metadata.Query;
 import flare.model.ChunkId;
-import flare.model.DataLossAlarms;
 import flare.model.NodeId;
 import flare.model.NodeState;
 import flare.model.layout.ChunkRecord;
@@ -60,7 +60,8 @@ final class ScrubWorker implements Worker {
     private long done;
     private long left = -1;
     private String note = "";
-    private Optional<String> alarm = Optional.empty();
+    private Optional<Alarm> alarm = Optional.empty();
+    private boolean routineNote;
     private final List<ChunkId> damaged = new ArrayList<>();
 
     ScrubWorker(
@@ -102,6 +103,7 @@ final class ScrubWorker implements Worker {
         state = now;
         boolean wanted = now.running() && !stored.paused() && (pace.isEnabled() || now.manual());
         List<ChunkId> due = stored.paused() ? List.of() : rechecks.takeDue();
+        routineNote = !stored.paused() && pace.isEnabled();
         Step step;
         if (!due.isEmpty()) {
             step = recheck(now, due);
@@ -283,22 +285,22 @@ final class ScrubWorker implements Worker {
         }
     }
 
-    private Optional<String> alarm(ScrubState now, long nowMillis, boolean paused) {
+    private Optional<Alarm> alarm(ScrubState now, long nowMillis, boolean paused) {
         long without = Math.max(now.pass().damaged(), now.last().damaged());
         if (without > 0) {
             String examples = damaged.isEmpty() ? "see the log for their ids" : "for example " + damaged;
-            return Optional.of(Plurals.count(without, "chunk has", "chunks have") + " " + DataLossAlarms.NO_GOOD_COPY
-                    + " (" + examples + ")");
+            return Optional.of(Alarm.unreadableData(Plurals.count(without, "chunk has", "chunks have")
+                    + " no good copy (" + examples + ")"));
         }
         damaged.clear();
         return pace.isOverdue(now, nowMillis)
-                ? Optional.of("not all copies were scrubbed within " + Durations.format(pace.period())
-                        + (paused ? ": scrubbing is paused" : ""))
+                ? Optional.of(Alarm.other("not all copies were scrubbed within " + Durations.format(pace.period())
+                        + (paused ? ": scrubbing is paused" : "")))
                 : Optional.empty();
     }
 
     @Override
     public Stats stats() {
-        return new Stats(done, left, note, alarm);
+        return new Stats(done, left, note, alarm, routineNote);
     }
 }

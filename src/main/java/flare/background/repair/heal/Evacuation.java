@@ -6,7 +6,6 @@ import flare.background.worker.SavedScan;
 import flare.config.RepairSettings;
 import flare.metadata.Query;
 import flare.model.ChunkId;
-import flare.model.DataLossAlarms;
 import flare.model.NodeId;
 import flare.model.NodeInfo;
 import flare.model.NodeState;
@@ -198,9 +197,9 @@ final class Evacuation {
     }
 
     Optional<String> alarm() {
-        return unrecoverable.map(example -> DataLossAlarms.CANNOT_REBUILD
-                + ", because too many of the disks that held it have failed. Run 'flare fsck --disks' to list the damaged"
-                + " objects, and bring a failed disk back if you can. Example: " + example);
+        return unrecoverable.map(example -> "some data cannot be rebuilt, because too many of the disks that held it"
+                + " have failed. Run 'flare fsck --disks' to list the damaged objects,"
+                + " and bring a failed disk back if you can. Example: " + example);
     }
 
     private void endWalk() {

@@ -1,5 +1,6 @@
 package flare.background.repair.heal;
 
+import flare.background.worker.Alarm;
 import flare.background.worker.BlockingMetadata;
 import flare.background.worker.Worker;
 import flare.config.PlacementSettings.Strategy;
@@ -352,6 +353,6 @@ public final class HealWorker implements Worker {
                 done,
                 queue.left() + copiesOnLeavingNodes,
                 note,
-                alarm.or(evacuation::alarm).or(unrecoverable::alarm));
+                alarm.map(Alarm::other).or(() -> evacuation.alarm().or(unrecoverable::alarm).map(Alarm::unreadableData)));
     }
 }

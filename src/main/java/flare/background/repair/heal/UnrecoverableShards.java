@@ -3,7 +3,6 @@ package flare.background.repair.heal;
 import flare.background.worker.BlockingMetadata;
 import flare.metadata.Query;
 import flare.model.ChunkId;
-import flare.model.DataLossAlarms;
 import flare.model.NodeId;
 import flare.model.NodeInfo;
 import java.util.Iterator;
@@ -59,8 +58,8 @@ final class UnrecoverableShards {
     private void updateAlarm() {
         alarm = reasons.values().stream()
                 .findFirst()
-                .map(reason -> DataLossAlarms.CANNOT_REBUILD
-                        + ", because too few good shards are left. Run 'flare fsck --disks' to list the damaged objects. Example: "
+                .map(reason -> "some data cannot be rebuilt, because too few good shards are left."
+                        + " Run 'flare fsck --disks' to list the damaged objects. Example: "
                         + reason);
     }
 

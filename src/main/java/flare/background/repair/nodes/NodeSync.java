@@ -1,5 +1,6 @@
 package flare.background.repair.nodes;
 
+import flare.background.worker.Alarm;
 import flare.background.worker.BlockingMetadata;
 import flare.background.worker.Worker;
 import flare.data.DataNode;
@@ -337,6 +338,6 @@ public final class NodeSync implements Worker {
                 .map(entry -> "node " + entry.getKey() + ": " + entry.getValue())
                 .sorted()
                 .reduce((a, b) -> a + "; " + b);
-        return new Stats(changes, 0, String.join("; ", notes), alarm);
+        return new Stats(changes, 0, String.join("; ", notes), alarm.map(Alarm::other));
     }
 }

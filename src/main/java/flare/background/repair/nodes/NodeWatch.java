@@ -1,5 +1,6 @@
 package flare.background.repair.nodes;
 
+import flare.background.worker.Alarm;
 import flare.background.worker.BlockingMetadata;
 import flare.background.worker.Worker;
 import flare.config.RepairSettings;
@@ -325,6 +326,6 @@ public final class NodeWatch implements Worker {
                 done,
                 silentNanos.size() + failedSinceNanos.size(),
                 String.join("; ", notes),
-                alarms.isEmpty() ? Optional.empty() : Optional.of(String.join("; ", alarms)));
+                alarms.isEmpty() ? Optional.empty() : Optional.of(Alarm.other(String.join("; ", alarms))));
     }
 }

@@ -2,6 +2,7 @@ package flare.background.repair.check;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import flare.background.worker.Alarm;
 import flare.background.repair.MemoryNode;
 import flare.background.repair.World;
 import flare.data.DataNodeException;
@@ -224,7 +225,7 @@ class OrphanSweepTest {
         world.metadata.renew();
         World.untilIdle(sweep);
         World.untilIdle(sweep);
-        assertThat(sweep.alarm().orElseThrow()).contains("flare repair resume --orphans");
+        assertThat(World.alarmOf(sweep, Alarm.Kind.DELETION_STOPPED)).contains("flare repair resume --orphans");
         assertThat(world.freed(1)).isEmpty();
     }
 

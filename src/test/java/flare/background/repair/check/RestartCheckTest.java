@@ -2,6 +2,7 @@ package flare.background.repair.check;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import flare.background.worker.Alarm;
 import flare.background.repair.World;
 import flare.metadata.Command;
 import flare.metadata.WorkerCursor;
@@ -103,8 +104,7 @@ class RestartCheckTest {
         restart();
         World.untilIdle(check);
         assertThat(onSecond()).isEqualTo(2 * CHUNKS);
-        assertThat(check.stats().alarm())
-                .hasValueSatisfying(alarm -> assertThat(alarm).startsWith(CHUNKS + " chunks have no good copy"));
+        assertThat(World.alarmOf(check, Alarm.Kind.UNREADABLE_DATA)).startsWith(CHUNKS + " chunks have no good copy");
     }
 
     @Test

@@ -3,6 +3,7 @@ package flare.background.repair.check;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import flare.background.worker.Alarm;
 import flare.background.repair.MemoryNode;
 import flare.background.repair.World;
 import flare.background.repair.copies.ScrubPass;
@@ -133,7 +134,7 @@ class ScrubWorkerTest {
         world.nowNanos += DataNode.RECHECK_DELAY.toNanos();
         scrub.step();
         assertThat(world.records()).extracting(record -> record.nodes().size()).containsExactly(2, 1, 2);
-        assertThat(scrub.stats().alarm().orElseThrow()).contains("1 chunk has no good copy");
+        assertThat(World.alarmOf(scrub, Alarm.Kind.UNREADABLE_DATA)).contains("1 chunk has no good copy");
     }
 
     @Test
@@ -178,12 +179,12 @@ class ScrubWorkerTest {
         untilIdle();
         assertThat(world.records().get(1).nodes()).containsExactly(new NodeId(1));
         assertThat(world.freed(1)).isEmpty();
-        assertThat(scrub.stats().alarm().orElseThrow())
+        assertThat(World.alarmOf(scrub, Alarm.Kind.UNREADABLE_DATA))
                 .isEqualTo("1 chunk has no good copy (for example [" + chunk(1) + "])");
         assertThat(counted("flare.scrub.found", "kind", "damaged")).isEqualTo(1);
         elect();
         scrub.step();
-        assertThat(scrub.stats().alarm().orElseThrow())
+        assertThat(World.alarmOf(scrub, Alarm.Kind.UNREADABLE_DATA))
                 .contains("1 chunk has no good copy (see the log for their ids)");
         world.node(1).copies.put(chunk(1), new MemoryNode.Copy(0, CHUNK_BYTES, World.crc(chunk(1))));
         order(WorkerAction.START);
@@ -337,7 +338,7 @@ class ScrubWorkerTest {
         world.node(1).up = false;
         order(WorkerAction.START);
         go();
-        assertThat(scrub.stats().alarm().orElseThrow()).startsWith("1 chunk has no good copy");
+        assertThat(World.alarmOf(scrub, Alarm.Kind.UNREADABLE_DATA)).startsWith("1 chunk has no good copy");
     }
 
     @Test
@@ -376,8 +377,9 @@ class ScrubWorkerTest {
         assertThat(scrub.stats().alarm()).isEmpty();
         world.nowNanos += PERIOD.plusSeconds(1).toNanos();
         go();
-        assertThat(scrub.stats().alarm().orElseThrow())
+        assertThat(World.alarmOf(scrub, Alarm.Kind.OTHER))
                 .isEqualTo("not all copies were scrubbed within 7 d: scrubbing is paused");
+        assertThat(scrub.stats().routineNote()).isFalse();
         order(WorkerAction.RESUME);
         untilIdle();
         assertThat(scrub.stats().alarm()).isEmpty();

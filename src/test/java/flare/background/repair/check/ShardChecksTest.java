@@ -2,6 +2,7 @@ package flare.background.repair.check;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import flare.background.worker.Alarm;
 import flare.background.repair.MemoryStripes;
 import flare.background.repair.World;
 import flare.background.repair.heal.HealWorker;
@@ -123,7 +124,7 @@ class ShardChecksTest {
         put("key", 8);
         List<ChunkRecord> before = world.records();
         IntStream.of(0, 2, 5, 7).forEach(index -> stripes.corrupt(shard(index)));
-        assertThat(scrub().stats().alarm().orElseThrow()).contains("3 chunks have no good copy");
+        assertThat(World.alarmOf(scrub(), Alarm.Kind.UNREADABLE_DATA)).contains("3 chunks have no good copy");
         repair();
         assertThat(world.records()).isEqualTo(before);
         assertThat(world.nodes).allMatch(node -> node.copies.size() == 2);

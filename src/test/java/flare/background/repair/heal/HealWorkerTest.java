@@ -2,6 +2,7 @@ package flare.background.repair.heal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import flare.background.worker.Alarm;
 import flare.background.repair.MemoryNode;
 import flare.background.repair.World;
 import flare.background.worker.Worker;
@@ -268,7 +269,7 @@ class HealWorkerTest {
         assertThat(heal.stats().note())
                 .isEqualTo("cannot move some copies off LOST or DRAINING nodes: chunk " + chunk
                         + " has copies only on LOST nodes [2]");
-        assertThat(heal.stats().alarm().orElseThrow()).startsWith("some data cannot be rebuilt");
+        assertThat(World.alarmOf(heal, Alarm.Kind.UNREADABLE_DATA)).startsWith("some data cannot be rebuilt");
     }
 
     @ParameterizedTest
@@ -309,7 +310,7 @@ class HealWorkerTest {
         world.blockingMetadata.submit(new Command.SetNodeState(new NodeId(3), NodeState.LOST));
         world.blockingMetadata.submit(new Command.SetNodeState(new NodeId(4), NodeState.LOST));
         World.untilIdle(heal);
-        assertThat(heal.stats().alarm().orElseThrow()).contains("2 of 4 nodes are LOST");
+        assertThat(World.alarmOf(heal, Alarm.Kind.OTHER)).contains("2 of 4 nodes are LOST");
         assertThat(world.records().get(0).nodes()).hasSize(1);
     }
 

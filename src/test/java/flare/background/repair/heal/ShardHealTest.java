@@ -2,6 +2,7 @@ package flare.background.repair.heal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import flare.background.worker.Alarm;
 import flare.background.repair.MemoryNode;
 import flare.background.repair.MemoryStripes;
 import flare.background.repair.World;
@@ -213,7 +214,7 @@ class ShardHealTest {
         corruptTwoShards();
         assertThat(heal.step()).isEqualTo(new Worker.Step.Busy(5L * World.CHUNK_BYTES));
         World.untilIdle(heal);
-        assertThat(heal.stats().alarm().orElseThrow())
+        assertThat(World.alarmOf(heal, Alarm.Kind.UNREADABLE_DATA))
                 .startsWith("some data cannot be rebuilt")
                 .contains(
                         "'flare fsck --disks'",
@@ -323,7 +324,7 @@ class ShardHealTest {
                     .containsExactly(shard(position).id());
         }
         assertThat(world.node(4).copies).isEmpty();
-        assertThat(heal.stats().alarm().orElseThrow())
+        assertThat(World.alarmOf(heal, Alarm.Kind.UNREADABLE_DATA))
                 .startsWith("some data cannot be rebuilt")
                 .contains(
                         "'flare fsck --disks'", "too few shards", shard(0).id().toString());
@@ -355,7 +356,7 @@ class ShardHealTest {
         world.put("small", 1, 1, 1, 2, 3);
         setState(NodeState.LOST, 1, 2, 3);
         repair();
-        assertThat(heal.stats().alarm().orElseThrow())
+        assertThat(World.alarmOf(heal, Alarm.Kind.UNREADABLE_DATA))
                 .startsWith("some data cannot be rebuilt")
                 .contains("no copy left");
 

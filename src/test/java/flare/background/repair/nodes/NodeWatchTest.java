@@ -2,6 +2,7 @@ package flare.background.repair.nodes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import flare.background.worker.Alarm;
 import flare.background.repair.World;
 import flare.background.worker.Worker;
 import flare.background.worker.Worker.Step;
@@ -111,7 +112,7 @@ class NodeWatchTest {
         pass(LOST_AFTER_SECONDS);
         assertThat(watch.stats().alarm()).isEmpty();
         pass(LOST_AFTER_SECONDS);
-        assertThat(watch.stats().alarm())
+        assertThat(watch.stats().alarm().map(Alarm::text))
                 .hasValueSatisfying(alarm -> assertThat(alarm).contains("4 of 6 nodes do not respond"));
         up(1, 3, 4);
         pass(500);
@@ -127,7 +128,7 @@ class NodeWatchTest {
         down(1, 2, 3);
         pass(LOST_AFTER_SECONDS + 10);
         assertThat(lost()).isEqualTo(2);
-        assertThat(watch.stats().alarm())
+        assertThat(watch.stats().alarm().map(Alarm::text))
                 .hasValueSatisfying(alarm ->
                         assertThat(alarm).contains("node 3 does not respond but was not marked LOST: 3 of 6 nodes"));
         up(3);
@@ -246,7 +247,7 @@ class NodeWatchTest {
         pass(DRAIN_AFTER_SECONDS + 4);
         assertThat(state(2)).isEqualTo(NodeState.DRAINING);
         assertThat(state(3)).isEqualTo(NodeState.ACTIVE);
-        assertThat(watch.stats().alarm())
+        assertThat(watch.stats().alarm().map(Alarm::text))
                 .hasValue(
                         "the disk of node 3 has failed, but its copies will not be rebuilt until you run 'flare node drain 3':"
                                 + " 3 of 6 nodes would be out of service, which exceeds the safety limit of one third");
