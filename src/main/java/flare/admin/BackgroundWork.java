@@ -1,10 +1,10 @@
 package flare.admin;
 
-import flare.admin.json.DiskComparison;
-import flare.admin.json.RebalanceStatus;
-import flare.admin.json.ReclaimResult;
+import flare.background.repair.check.DiskReport;
+import flare.background.repair.heal.RebalanceReport;
+import flare.background.repair.check.ReclaimReport;
 import flare.admin.json.RepairStatus;
-import flare.admin.json.ScrubStatus;
+import flare.background.repair.check.ScrubReport;
 import flare.admin.json.WorkerStatus;
 import flare.model.NodeId;
 import java.net.URI;
@@ -29,25 +29,25 @@ public interface BackgroundWork {
     List<WorkerStatus> workers();
 
     /** Reclaims all reclaimable space in the cluster. Fails with UNAVAILABLE if there is no leader. */
-    CompletionStage<ReclaimResult> reclaimNow();
+    CompletionStage<ReclaimReport> reclaimNow();
 
     /** Asks the data node at the URL for its identity and adds it to the node map. */
     CompletionStage<NodeId> addNode(URI url, String zone, Optional<Double> weight);
 
-    CompletionStage<RebalanceStatus> rebalance();
+    CompletionStage<RebalanceReport> rebalance();
 
     /** Starts or cancels rebalancing. A cancellation stays in effect until rebalancing is started again. */
-    CompletionStage<RebalanceStatus> setRebalance(boolean enabled);
+    CompletionStage<RebalanceReport> setRebalance(boolean enabled);
 
     /** Resumes repair and the orphan sweep. The next sweep ignores the safety limit on the number of orphans. */
     CompletionStage<RepairStatus> resumeWithOrphanSweep();
 
-    CompletionStage<ScrubStatus> startScrub();
+    CompletionStage<ScrubReport> startScrub();
 
     /**
      * Compares the chunk records with the disks. Each call of {@code next} blocks while it performs one step.
      *
      * @param repair whether to recreate missing copies
      */
-    Iterator<DiskComparison> compareDisks(boolean repair);
+    Iterator<DiskReport> compareDisks(boolean repair);
 }

@@ -1,7 +1,7 @@
 package flare.cli;
 
-import flare.admin.json.DiskComparison;
-import flare.admin.json.DiskComparison.Damaged;
+import flare.background.repair.check.DiskReport;
+import flare.background.repair.check.DiskReport.Damaged;
 import flare.admin.json.FsckResult;
 import flare.cli.common.AdminConnection;
 import flare.cli.common.CommandFailedException;
@@ -99,7 +99,7 @@ final class FsckCommand implements Callable<Integer> {
     }
 
     private int compare() throws IOException {
-        DiskComparison result = server.show(readResult(), DiskComparison.class, this::print);
+        DiskReport result = server.show(readResult(), DiskReport.class, this::print);
         return result.coversAll() && !result.findsDamage() ? 0 : ExitCode.FAILURE;
     }
 
@@ -113,11 +113,11 @@ final class FsckCommand implements Callable<Integer> {
                         new ProgressLine(terminal, "Comparing", !server.json() && ProgressLine.onTerminal())) {
             for (String line = next(lines); line != null; line = next(lines)) {
                 byte[] json = line.getBytes(StandardCharsets.UTF_8);
-                DiskComparison soFar = server.read(json, DiskComparison.class);
+                DiskReport soFar = server.read(json, DiskReport.class);
                 damaged.addAll(soFar.damaged());
                 if (soFar.error() != null) {
                     server.show(
-                            Json.with(json, Map.of("damaged", damaged)), DiskComparison.class, FsckCommand::printFound);
+                            Json.with(json, Map.of("damaged", damaged)), DiskReport.class, FsckCommand::printFound);
                     throw new CommandFailedException(
                             ExitCode.FAILURE,
                             "The comparison failed after " + Text.count(soFar.chunks(), "chunk") + ": "
@@ -146,13 +146,13 @@ final class FsckCommand implements Callable<Integer> {
         }
     }
 
-    private static void printFound(DiskComparison result, PrintWriter out) {
+    private static void printFound(DiskReport result, PrintWriter out) {
         result.damaged().forEach(damaged -> out.println("damaged: " + Text.printable(name(damaged))));
         result.first().forEach(out::println);
         result.notAsked().forEach(reason -> out.println("incomplete: " + reason));
     }
 
-    private void print(DiskComparison result, PrintWriter out) {
+    private void print(DiskReport result, PrintWriter out) {
         printFound(result, out);
         out.println("Checked " + Text.count(result.chunks(), "chunk") + ": " + Text.count(result.copies(), "copy")
                 + " recorded, " + Text.count(result.onDisks(), "copy") + " found on disk");

@@ -1,6 +1,6 @@
 package flare.cli;
 
-import flare.admin.json.LifecycleStatus;
+import flare.background.housekeeping.LifecycleReport;
 import flare.cli.common.AdminConnection;
 import flare.cli.common.CommandGroup;
 import flare.cli.common.Text;
@@ -28,7 +28,7 @@ final class LifecycleCommand extends CommandGroup {
             mixinStandardHelpOptions = true,
             description = "Show the pending buckets and the results of the last run.")
     void status(@Mixin AdminConnection server) {
-        server.get(PATH, LifecycleStatus.class, LifecycleCommand::print);
+        server.get(PATH, LifecycleReport.class, LifecycleCommand::print);
     }
 
     @Command(
@@ -36,7 +36,7 @@ final class LifecycleCommand extends CommandGroup {
             mixinStandardHelpOptions = true,
             description = "Pause expiration in all buckets. The pause persists across restarts.")
     void pause(@Mixin AdminConnection server) {
-        server.post(PATH + "/pause", LifecycleStatus.class, LifecycleCommand::print);
+        server.post(PATH + "/pause", LifecycleReport.class, LifecycleCommand::print);
     }
 
     @Command(
@@ -44,24 +44,24 @@ final class LifecycleCommand extends CommandGroup {
             mixinStandardHelpOptions = true,
             description = "Resume expiration, including for objects that became due during the pause.")
     void resume(@Mixin AdminConnection server) {
-        server.post(PATH + "/resume", LifecycleStatus.class, LifecycleCommand::print);
+        server.post(PATH + "/resume", LifecycleReport.class, LifecycleCommand::print);
     }
 
-    private static void print(LifecycleStatus status, PrintWriter out) {
+    private static void print(LifecycleReport status, PrintWriter out) {
         out.println("lifecycle "
                 + switch (status.state()) {
-                    case "paused" -> "PAUSED until 'flare lifecycle resume'";
-                    case "restored" ->
+                    case PAUSED -> "PAUSED until 'flare lifecycle resume'";
+                    case RESTORED ->
                         "PAUSED since the metadata was restored or recovered, until 'flare repair resume --orphans'";
-                    case "waiting" -> "waiting for midnight, " + status.midnight();
-                    default -> "expiring";
+                    case WAITING -> "waiting for midnight, " + status.midnight();
+                    case EXPIRING -> "expiring";
                 });
         out.println("buckets   " + status.buckets() + " with rules"
                 + (status.waiting().isEmpty() ? "" : "; pending: " + String.join(", ", status.waiting()))
                 + Omissions.describe(status.waiting().size(), status.waitingBuckets(), "bucket")
                         .map(others -> " " + others)
                         .orElse(""));
-        LifecycleStatus.Pass last = status.last();
+        LifecycleReport.Pass last = status.last();
         if (last != null) {
             out.println("last run  ended " + last.ended() + ", expired " + Text.count(last.objects(), "object") + ", "
                     + last.noncurrent() + " noncurrent versions, " + last.deleteMarkers() + " delete markers, "

@@ -1,6 +1,7 @@
 package flare.cli;
 
-import flare.admin.json.RebalanceStatus;
+import flare.background.repair.heal.RebalanceReport.State;
+import flare.background.repair.heal.RebalanceReport;
 import flare.cli.common.AdminConnection;
 import flare.cli.common.CommandGroup;
 import flare.cli.common.ExitCode;
@@ -35,7 +36,7 @@ final class RebalanceCommand extends CommandGroup {
             mixinStandardHelpOptions = true,
             description = "Show each node's data and its target share.")
     void status(@Mixin AdminConnection server) {
-        server.get(PATH, RebalanceStatus.class, RebalanceCommand::print);
+        server.get(PATH, RebalanceReport.class, RebalanceCommand::print);
     }
 
     @Command(name = "start", mixinStandardHelpOptions = true, description = "Start or resume rebalancing.")
@@ -46,13 +47,13 @@ final class RebalanceCommand extends CommandGroup {
                             description = "Wait until rebalancing is done. Exit with status 1 if it is canceled.")
                     boolean wait) {
         if (!wait) {
-            server.post(PATH + "/start", RebalanceStatus.class, RebalanceCommand::print);
+            server.post(PATH + "/start", RebalanceReport.class, RebalanceCommand::print);
             return 0;
         }
         server.sendQuietly("POST", PATH + "/start");
         await(new ProgressPoller(server, spec.commandLine().getErr()));
-        RebalanceStatus ended = server.get(PATH, RebalanceStatus.class, RebalanceCommand::print);
-        return ended.state().equals("balanced") ? 0 : ExitCode.FAILURE;
+        RebalanceReport ended = server.get(PATH, RebalanceReport.class, RebalanceCommand::print);
+        return ended.state() == State.BALANCED ? 0 : ExitCode.FAILURE;
     }
 
     @Command(
@@ -60,21 +61,21 @@ final class RebalanceCommand extends CommandGroup {
             mixinStandardHelpOptions = true,
             description = "Stop rebalancing until it is started again, even if nodes change.")
     void cancel(@Mixin AdminConnection server) {
-        server.post(PATH + "/cancel", RebalanceStatus.class, RebalanceCommand::print);
+        server.post(PATH + "/cancel", RebalanceReport.class, RebalanceCommand::print);
     }
 
-    private static long surplus(RebalanceStatus status) {
+    private static long surplus(RebalanceReport status) {
         return status.nodes().stream()
                 .mapToLong(node -> Math.max(0, node.bytes() - node.shareBytes()))
                 .sum();
     }
 
-    private static void print(RebalanceStatus status, PrintWriter out) {
+    private static void print(RebalanceReport status, PrintWriter out) {
         out.println("Rebalance: "
                 + switch (status.state()) {
-                    case "balanced" -> "nothing to do, the cluster is balanced";
-                    case "moving" -> "about " + Text.bytes(surplus(status)) + " left to move";
-                    default -> "canceled until 'flare rebalance start'";
+                    case BALANCED -> "nothing to do, the cluster is balanced";
+                    case MOVING -> "about " + Text.bytes(surplus(status)) + " left to move";
+                    case CALLED_OFF -> "canceled until 'flare rebalance start'";
                 });
         Text.table(
                 out,
@@ -94,8 +95,8 @@ final class RebalanceCommand extends CommandGroup {
     static void await(ProgressPoller poller) {
         poller.until(
                 PATH,
-                RebalanceStatus.class,
-                now -> now.state().equals("moving") ? Math.max(1, surplus(now)) : 0,
+                RebalanceReport.class,
+                now -> now.state() == State.MOVING ? Math.max(1, surplus(now)) : 0,
                 now -> "about " + Text.bytes(surplus(now)) + " left to move");
     }
 }

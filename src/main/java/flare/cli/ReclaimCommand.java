@@ -1,6 +1,6 @@
 package flare.cli;
 
-import flare.admin.json.ReclaimResult;
+import flare.background.repair.check.ReclaimReport;
 import flare.cli.common.AdminConnection;
 import flare.cli.common.ExitCode;
 import flare.cli.common.Text;
@@ -26,11 +26,11 @@ final class ReclaimCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        ReclaimResult result = server.postAndWait("/admin/reclaim", ReclaimResult.class, ReclaimCommand::print);
+        ReclaimReport result = server.postAndWait("/admin/reclaim", ReclaimReport.class, ReclaimCommand::print);
         return result.complete() ? 0 : ExitCode.FAILURE;
     }
 
-    private static void print(ReclaimResult result, PrintWriter out) {
+    private static void print(ReclaimReport result, PrintWriter out) {
         out.println("Deleted " + Text.count(result.copiesDeleted(), "copy") + " of deleted objects and "
                 + Text.count(result.orphansDeleted(), "orphan"));
         if (result.trashBytes() > 0) {

@@ -1,6 +1,7 @@
 package flare.cli;
 
-import flare.admin.json.ScrubStatus;
+import flare.background.repair.check.ScrubReport.State;
+import flare.background.repair.check.ScrubReport;
 import flare.cli.common.AdminConnection;
 import flare.cli.common.CommandGroup;
 import flare.cli.common.ExitCode;
@@ -34,7 +35,7 @@ final class ScrubCommand extends CommandGroup {
             description = "Show the progress, which may be a few seconds old. Exit with status 1 if a chunk has "
                     + "no good copy.")
     int status(@Mixin AdminConnection server) {
-        return exitStatus(server.get(PATH, ScrubStatus.class, ScrubCommand::print));
+        return exitStatus(server.get(PATH, ScrubReport.class, ScrubCommand::print));
     }
 
     @Command(
@@ -56,15 +57,15 @@ final class ScrubCommand extends CommandGroup {
         new ProgressPoller(server, spec.commandLine().getErr())
                 .until(
                         PATH,
-                        ScrubStatus.class,
+                        ScrubReport.class,
                         ScrubCommand::left,
                         now -> now.pass() == null
                                 ? describe(now)
                                 : now.pass().copies() + " of " + Text.count(now.heldCopies(), "copy") + " checked");
-        ScrubStatus ended = server.get(PATH, ScrubStatus.class, ScrubCommand::print);
-        ScrubStatus.Pass last = ended.last();
+        ScrubReport ended = server.get(PATH, ScrubReport.class, ScrubCommand::print);
+        ScrubReport.Pass last = ended.last();
         boolean isWhole = last != null && last.unanswered() == 0 && last.kept() == 0;
-        return isWhole && !ended.state().equals("paused") ? exitStatus(ended) : ExitCode.FAILURE;
+        return isWhole && ended.state() != State.PAUSED ? exitStatus(ended) : ExitCode.FAILURE;
     }
 
     @Command(
@@ -81,25 +82,25 @@ final class ScrubCommand extends CommandGroup {
     }
 
     private static void post(AdminConnection server, String action) {
-        server.post(PATH + "/" + action, ScrubStatus.class, ScrubCommand::print);
+        server.post(PATH + "/" + action, ScrubReport.class, ScrubCommand::print);
     }
 
-    private static long left(ScrubStatus now) {
-        boolean ends = !now.state().equals("running") && !now.state().equals("ordered");
+    private static long left(ScrubReport now) {
+        boolean ends = now.state() != State.RUNNING && now.state() != State.ORDERED;
         long checked = now.pass() == null ? 0 : now.pass().copies();
         return ends ? 0 : Math.max(1, now.heldCopies() - checked);
     }
 
-    private static int exitStatus(ScrubStatus status) {
+    private static int exitStatus(ScrubReport status) {
         return damaged(status.pass()) + damaged(status.last()) > 0 ? ExitCode.FAILURE : 0;
     }
 
-    private static long damaged(ScrubStatus.@Nullable Pass pass) {
+    private static long damaged(ScrubReport.@Nullable Pass pass) {
         return pass == null ? 0 : pass.damaged();
     }
 
-    private static void print(ScrubStatus status, PrintWriter out) {
-        out.println("state     " + describe(status) + (status.byHand() ? ", started manually" : ""));
+    private static void print(ScrubReport status, PrintWriter out) {
+        out.println("state     " + describe(status) + (status.manual() ? ", started manually" : ""));
         out.println("data      " + Text.count(status.heldCopies(), "copy") + ", " + Text.bytes(status.heldBytes())
                 + "; scrub rate " + Text.bytes(status.bytesPerSecond()) + "/s");
         if (status.pass() != null) {
@@ -114,11 +115,11 @@ final class ScrubCommand extends CommandGroup {
         }
     }
 
-    private static String describe(ScrubStatus status) {
-        return status.state().equals("ordered") ? "starting" : status.state();
+    private static String describe(ScrubReport status) {
+        return status.state() == State.ORDERED ? "starting" : status.state().label();
     }
 
-    private static String checked(ScrubStatus.Pass pass) {
+    private static String checked(ScrubReport.Pass pass) {
         return Text.count(pass.copies(), "copy") + ", " + Text.bytes(pass.bytes()) + "; " + pass.corrupt()
                 + " corrupt, "
                 + pass.missing() + " missing"

@@ -3,19 +3,16 @@ package flare.node;
 import flare.background.worker.Alarm;
 import flare.admin.BackgroundWork;
 import flare.admin.DiskCheckLines;
-import flare.admin.json.DiskComparison;
-import flare.admin.json.LifecycleStatus;
-import flare.admin.json.RebalanceStatus;
-import flare.admin.json.ReclaimResult;
-import flare.admin.json.RepairStatus;
-import flare.admin.json.ScrubStatus;
-import flare.admin.json.WorkerStatus;
+import flare.background.repair.check.DiskReport;
 import flare.background.housekeeping.LifecycleReport;
+import flare.background.repair.heal.RebalanceReport;
+import flare.background.repair.check.ReclaimReport;
+import flare.admin.json.RepairStatus;
+import flare.background.repair.check.ScrubReport;
+import flare.admin.json.WorkerStatus;
 import flare.background.repair.Repair;
 import flare.background.repair.RepairControl;
-import flare.background.repair.check.ScrubReport;
 import flare.background.repair.copies.ScrubPass;
-import flare.background.repair.heal.RebalanceReport;
 import flare.background.worker.Progress;
 import flare.metadata.Command.WorkerAction;
 import flare.model.NodeId;
@@ -48,14 +45,14 @@ record RepairAdmin(Repair repair, ActorSystem<?> system) implements BackgroundWo
                         () -> repair.control().resume(false).thenApply(this::toJson)),
                 new Pausable(
                         "scrub",
-                        () -> repair.scrub().report().thenApply(RepairAdmin::toJson),
-                        () -> controlScrub(WorkerAction.PAUSE),
-                        () -> controlScrub(WorkerAction.RESUME)),
+                        () -> repair.scrub().report(),
+                        () -> repair.scrub().control(WorkerAction.PAUSE),
+                        () -> repair.scrub().control(WorkerAction.RESUME)),
                 new Pausable(
                         "lifecycle",
-                        () -> repair.lifecycle().report().thenApply(RepairAdmin::toJson),
-                        () -> repair.lifecycle().pause(true).thenApply(RepairAdmin::toJson),
-                        () -> repair.lifecycle().pause(false).thenApply(RepairAdmin::toJson)));
+                        () -> repair.lifecycle().report(),
+                        () -> repair.lifecycle().pause(true),
+                        () -> repair.lifecycle().pause(false)));
     }
 
     @Override
@@ -78,18 +75,12 @@ record RepairAdmin(Repair repair, ActorSystem<?> system) implements BackgroundWo
     }
 
     @Override
-    public CompletionStage<ReclaimResult> reclaimNow() {
-        return repair.reclaimNowAndWait(RECLAIM_TIMEOUT, system)
-                .thenApply(report -> new ReclaimResult(
-                        report.complete(),
-                        report.freedCopies(),
-                        report.orphans(),
-                        report.trashBytes(),
-                        report.remains()));
+    public CompletionStage<ReclaimReport> reclaimNow() {
+        return repair.reclaimNowAndWait(RECLAIM_TIMEOUT, system);
     }
 
     @Override
-    public Iterator<DiskComparison> compareDisks(boolean repairs) {
+    public Iterator<DiskReport> compareDisks(boolean repairs) {
         return new DiskCheckLines(repair.diskCheck(repairs));
     }
 
@@ -99,13 +90,13 @@ record RepairAdmin(Repair repair, ActorSystem<?> system) implements BackgroundWo
     }
 
     @Override
-    public CompletionStage<RebalanceStatus> rebalance() {
-        return repair.rebalance().report().thenApply(RepairAdmin::toJson);
+    public CompletionStage<RebalanceReport> rebalance() {
+        return repair.rebalance().report();
     }
 
     @Override
-    public CompletionStage<RebalanceStatus> setRebalance(boolean enabled) {
-        return (enabled ? repair.rebalance().start() : repair.rebalance().cancel()).thenApply(RepairAdmin::toJson);
+    public CompletionStage<RebalanceReport> setRebalance(boolean enabled) {
+        return enabled ? repair.rebalance().start() : repair.rebalance().cancel();
     }
 
     @Override
@@ -125,63 +116,7 @@ record RepairAdmin(Repair repair, ActorSystem<?> system) implements BackgroundWo
     }
 
     @Override
-    public CompletionStage<ScrubStatus> startScrub() {
-        return controlScrub(WorkerAction.START);
-    }
-
-    private CompletionStage<ScrubStatus> controlScrub(WorkerAction action) {
-        return repair.scrub().control(action).thenApply(RepairAdmin::toJson);
-    }
-
-    private static ScrubStatus toJson(ScrubReport report) {
-        return new ScrubStatus(
-                report.state().name().toLowerCase(Locale.ROOT),
-                report.byHand(),
-                report.pass().map(RepairAdmin::toJson).orElse(null),
-                report.last().map(RepairAdmin::toJson).orElse(null),
-                report.heldCopies(),
-                report.heldBytes(),
-                report.bytesPerSecond(),
-                report.next().map(Instant::toString).orElse(null));
-    }
-
-    private static ScrubStatus.Pass toJson(ScrubPass pass) {
-        return new ScrubStatus.Pass(
-                Instant.ofEpochMilli(pass.startedMillis()).toString(),
-                pass.endedMillis() == 0
-                        ? null
-                        : Instant.ofEpochMilli(pass.endedMillis()).toString(),
-                pass.copies(),
-                pass.bytes(),
-                pass.corrupt(),
-                pass.missing(),
-                pass.kept(),
-                pass.damaged(),
-                pass.unanswered());
-    }
-
-    private static LifecycleStatus toJson(LifecycleReport report) {
-        return new LifecycleStatus(
-                report.state().name().toLowerCase(Locale.ROOT),
-                report.buckets(),
-                report.waiting(),
-                report.waitingBuckets(),
-                report.midnight().toString(),
-                report.last()
-                        .map(pass -> new LifecycleStatus.Pass(
-                                pass.ended().toString(),
-                                pass.objects(),
-                                pass.noncurrent(),
-                                pass.deleteMarkers(),
-                                pass.uploads()))
-                        .orElse(null));
-    }
-
-    private static RebalanceStatus toJson(RebalanceReport report) {
-        return new RebalanceStatus(
-                report.state().name().toLowerCase(Locale.ROOT),
-                report.nodes().stream()
-                        .map(fill -> new RebalanceStatus.NodeFill(fill.node().value(), fill.bytes(), fill.shareBytes()))
-                        .toList());
+    public CompletionStage<ScrubReport> startScrub() {
+        return repair.scrub().control(WorkerAction.START);
     }
 }

@@ -141,7 +141,7 @@ class WorkCommandsTest extends FlareCommandFixture {
         response = rebalance.formatted("called_off");
         assertThat(run("rebalance", "start", "--wait")).isEqualTo(1);
 
-        String scrub = "{\"state\":\"%s\",\"byHand\":true,\"heldCopies\":1,\"heldBytes\":1,\"bytesPerSecond\":1}";
+        String scrub = "{\"state\":\"%s\",\"manual\":true,\"heldCopies\":1,\"heldBytes\":1,\"bytesPerSecond\":1}";
         response = scrub.formatted("ordered");
         assertThat(run("scrub", "status")).isZero();
         assertThat(out.toString()).contains("state     starting").doesNotContain("ordered", "called_off");

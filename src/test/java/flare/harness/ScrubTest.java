@@ -93,7 +93,7 @@ class ScrubTest {
                 .until(() -> scrub().path("pass").path("corrupt").asInt() == 1);
         JsonNode begun = scrub();
         assertThat(begun.path("state").asText()).isEqualTo("running");
-        assertThat(begun.path("byHand").asBoolean()).isTrue();
+        assertThat(begun.path("manual").asBoolean()).isTrue();
         server.kill();
         Instant killed = Instant.now();
         server.start().awaitReady();

@@ -80,7 +80,7 @@ public final class Lifecycle {
                             before + withRules,
                             waiting.subList(0, Math.min(MAX_REPORTED_BUCKETS, waiting.size())),
                             waiting.size(),
-                            days.after(page.now(), 0),
+                            days.after(page.now(), 0).toString(),
                             LifecycleReport.Pass.of(flags.own.cursor())));
         });
     }

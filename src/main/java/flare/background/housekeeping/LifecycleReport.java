@@ -1,5 +1,8 @@
 package flare.background.housekeeping;
 
+import org.jspecify.annotations.Nullable;
+import java.util.Locale;
+import com.fasterxml.jackson.annotation.JsonValue;
 import flare.background.housekeeping.LifecycleMetrics.Kind;
 import flare.metadata.WorkerCursor;
 import java.time.Instant;
@@ -9,15 +12,16 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Status of lifecycle processing. Any API process can produce it.
+ * The status of lifecycle processing, and the JSON of {@code /admin/lifecycle}. Any API process can produce it.
  *
  * @param buckets number of buckets that have rules
  * @param waiting a sample of the buckets that have not been processed since midnight or since their rules changed
  * @param waitingBuckets the number of all such buckets
  * @param midnight the next midnight
+ * @param last the last completed pass, or null
  */
 public record LifecycleReport(
-        State state, long buckets, List<String> waiting, long waitingBuckets, Instant midnight, Optional<Pass> last) {
+        State state, long buckets, List<String> waiting, long waitingBuckets, String midnight, @Nullable Pass last) {
 
     public enum State {
         /** Some buckets have rules that still need to be applied. */
@@ -26,11 +30,16 @@ public record LifecycleReport(
         WAITING,
         PAUSED,
         /** Deletion is suspended after a metadata restore, until an operator resumes it. */
-        RESTORED
+        RESTORED;
+
+        @JsonValue
+        public String label() {
+            return name().toLowerCase(Locale.ROOT);
+        }
     }
 
     /** The end time of a completed pass, and the number of items of each kind that it removed. */
-    public record Pass(Instant ended, long objects, long noncurrent, long deleteMarkers, long uploads) {
+    public record Pass(String ended, long objects, long noncurrent, long deleteMarkers, long uploads) {
 
         private static final String ENDED = "ended";
 
@@ -40,16 +49,16 @@ public record LifecycleReport(
             return new WorkerCursor("", numbers);
         }
 
-        static Optional<Pass> of(WorkerCursor cursor) {
+        static @Nullable Pass of(WorkerCursor cursor) {
             if (cursor.number(ENDED) == 0) {
-                return Optional.empty();
+                return null;
             }
-            return Optional.of(new Pass(
-                    Instant.ofEpochMilli(cursor.number(ENDED)),
+            return new Pass(
+                    Instant.ofEpochMilli(cursor.number(ENDED)).toString(),
                     cursor.number(Kind.OBJECT.label),
                     cursor.number(Kind.NONCURRENT.label),
                     cursor.number(Kind.MARKER.label),
-                    cursor.number(Kind.UPLOAD.label)));
+                    cursor.number(Kind.UPLOAD.label));
         }
     }
 

@@ -2,14 +2,13 @@ package flare.admin.http;
 
 import flare.admin.BackgroundWork;
 import flare.admin.DiskCheckLines;
-import flare.admin.json.DiskComparison;
-import flare.admin.json.LifecycleStatus;
-import flare.admin.json.RebalanceStatus;
-import flare.admin.json.ReclaimResult;
-import flare.admin.json.RepairStatus;
-import flare.admin.json.ScrubStatus;
-import flare.admin.json.WorkerStatus;
 import flare.background.repair.check.DiskReport;
+import flare.background.housekeeping.LifecycleReport;
+import flare.background.repair.heal.RebalanceReport;
+import flare.background.repair.check.ReclaimReport;
+import flare.admin.json.RepairStatus;
+import flare.background.repair.check.ScrubReport;
+import flare.admin.json.WorkerStatus;
 import flare.metadata.Referent;
 import flare.model.BucketName;
 import flare.model.Fault;
@@ -33,8 +32,8 @@ final class IdleWork implements BackgroundWork {
     }
 
     @Override
-    public CompletionStage<ReclaimResult> reclaimNow() {
-        return CompletableFuture.completedStage(new ReclaimResult(true, 12, 1, 0, List.of()));
+    public CompletionStage<ReclaimReport> reclaimNow() {
+        return CompletableFuture.completedStage(new ReclaimReport(12, 1, 0, List.of()));
     }
 
     @Override
@@ -48,14 +47,14 @@ final class IdleWork implements BackgroundWork {
     }
 
     @Override
-    public CompletionStage<RebalanceStatus> rebalance() {
+    public CompletionStage<RebalanceReport> rebalance() {
         return CompletableFuture.completedStage(
-                new RebalanceStatus("moving", List.of(new RebalanceStatus.NodeFill(2, 30 << 20, 20 << 20))));
+                new RebalanceReport(RebalanceReport.State.MOVING, List.of(new RebalanceReport.NodeFill(2, 30 << 20, 20 << 20))));
     }
 
     @Override
-    public CompletionStage<RebalanceStatus> setRebalance(boolean wanted) {
-        return CompletableFuture.completedStage(new RebalanceStatus(wanted ? "balanced" : "called_off", List.of()));
+    public CompletionStage<RebalanceReport> setRebalance(boolean wanted) {
+        return CompletableFuture.completedStage(new RebalanceReport(wanted ? RebalanceReport.State.BALANCED : RebalanceReport.State.CALLED_OFF, List.of()));
     }
 
     @Override
@@ -66,12 +65,12 @@ final class IdleWork implements BackgroundWork {
                         () -> repairStatus("running", 5),
                         () -> repairStatus("paused", 5),
                         () -> repairStatus("running", 0)),
-                new Pausable("scrub", this::scrubbing, () -> scrub("pause"), () -> scrub("resume")),
+                new Pausable("scrub", this::scrubbing, () -> scrub(ScrubReport.State.PAUSED), () -> scrub(ScrubReport.State.RUNNING)),
                 new Pausable(
                         "lifecycle",
-                        () -> lifecycle("waiting"),
-                        () -> lifecycle("paused"),
-                        () -> lifecycle("waiting")));
+                        () -> lifecycle(LifecycleReport.State.WAITING),
+                        () -> lifecycle(LifecycleReport.State.PAUSED),
+                        () -> lifecycle(LifecycleReport.State.WAITING)));
     }
 
     @Override
@@ -84,8 +83,12 @@ final class IdleWork implements BackgroundWork {
     }
 
     @Override
-    public Iterator<DiskComparison> compareDisks(boolean repair) {
-        DiskReport report = new DiskReport(
+    public Iterator<DiskReport> compareDisks(boolean repair) {
+        return List.of(diskReport(false, repair), diskReport(true, repair)).iterator();
+    }
+
+    private static DiskReport diskReport(boolean finished, boolean repair) {
+        return new DiskReport(finished, null,
                 8,
                 9,
                 16,
@@ -99,33 +102,30 @@ final class IdleWork implements BackgroundWork {
                 0,
                 0,
                 List.of(),
-                List.of("chunk 1/0: node 2 lacks its copy"),
-                List.of(new Referent.Version(new BucketName("photos"), ObjectKey.of("cat"), VersionId.NULL, true)));
-        return List.of(DiskCheckLines.progress(report), DiskCheckLines.finished(report))
-                .iterator();
+ finished ? List.of("chunk 1/0: node 2 lacks its copy") : List.of(), List.of(new DiskReport.Damaged("photos", "cat", "null", true, null, 0)));
     }
 
-    private CompletionStage<ScrubStatus> scrubbing() {
+    private CompletionStage<ScrubReport> scrubbing() {
         return CompletableFuture.completedStage(
-                new ScrubStatus("waiting", false, null, null, 7, 70, 100, "2026-01-01T00:00:00Z"));
+                new ScrubReport(ScrubReport.State.WAITING, false, null, null, 7, 70, 100, "2026-01-01T00:00:00Z"));
     }
 
-    private static CompletionStage<LifecycleStatus> lifecycle(String state) {
-        return CompletableFuture.completedStage(new LifecycleStatus(
+    private static CompletionStage<LifecycleReport> lifecycle(LifecycleReport.State state) {
+        return CompletableFuture.completedStage(new LifecycleReport(
                 state,
                 3,
                 List.of("photos"),
                 1,
                 "2026-01-02T00:00:00Z",
-                new LifecycleStatus.Pass("2026-01-01T00:05:00Z", 5, 4, 3, 2)));
+                new LifecycleReport.Pass("2026-01-01T00:05:00Z", 5, 4, 3, 2)));
     }
 
     @Override
-    public CompletionStage<ScrubStatus> startScrub() {
-        return scrub("start");
+    public CompletionStage<ScrubReport> startScrub() {
+        return scrub(ScrubReport.State.ORDERED);
     }
 
-    private static CompletionStage<ScrubStatus> scrub(String state) {
-        return CompletableFuture.completedStage(new ScrubStatus(state, true, null, null, 7, 70, 100, null));
+    private static CompletionStage<ScrubReport> scrub(ScrubReport.State state) {
+        return CompletableFuture.completedStage(new ScrubReport(state, true, null, null, 7, 70, 100, null));
     }
 }

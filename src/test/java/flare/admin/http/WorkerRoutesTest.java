@@ -64,10 +64,11 @@ class WorkerRoutesTest extends AdminPortFixture {
     void showsAndControlsScrub() {
         assertThat(json(get(LOOPBACK, "/admin/scrub")).path("heldCopies").asLong())
                 .isEqualTo(7);
-        for (String action : List.of("start", "pause", "resume")) {
+        Map.of("start", "ordered", "pause", "paused", "resume", "running").forEach((action, state) -> {
             JsonNode response = json(send(LOOPBACK, HttpRequest.POST("/admin/scrub/" + action)));
-            assertThat(response.path("state").asText()).isEqualToIgnoringCase(action);
-        }
+            assertThat(response.path("state").asText()).isEqualTo(state);
+            assertThat(response.path("manual").asBoolean()).isTrue();
+        });
         assertThat(get(LOOPBACK, "/admin/scrub/start").status().intValue()).isEqualTo(405);
         assertThat(send(LOOPBACK, HttpRequest.POST("/admin/scrub/stop"))
                         .status()

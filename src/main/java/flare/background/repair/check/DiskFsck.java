@@ -1,5 +1,6 @@
 package flare.background.repair.check;
 
+import org.jspecify.annotations.Nullable;
 import flare.background.repair.copies.CopyVerifier;
 import flare.background.repair.copies.CopyVerifier.Verdict;
 import flare.background.worker.BlockingMetadata;
@@ -62,6 +63,7 @@ public final class DiskFsck {
     private Optional<ChunkId> after = Optional.empty();
     private boolean begun;
     private boolean compared;
+    private boolean finished;
     private List<Referent> damaged = List.of();
 
     private long ofChunks;
@@ -108,13 +110,19 @@ public final class DiskFsck {
             if (!lost.isEmpty()) {
                 damaged = lost.findNextReferents(metadata, referents);
             }
-            return !compared || !lost.isEmpty();
+            finished = compared && lost.isEmpty();
         }
-        return true;
+        return !finished;
     }
 
     public DiskReport report() {
-        return new DiskReport(
+        return report(null);
+    }
+
+    /** Returns the results so far. With an {@code error}, they are the final results of a check that has failed. */
+    public DiskReport report(@Nullable String error) {
+        boolean isLast = finished || error != null;
+        return new DiskReport(finished, error,
                 findings.chunks,
                 ofChunks,
                 findings.copies,
@@ -127,9 +135,7 @@ public final class DiskFsck {
                 orphans,
                 unlocated,
                 foreign,
-                notAsked(),
-                findings.describe(),
-                damaged);
+isLast ? notAsked() : List.of(), isLast ? findings.describe() : List.of(), damaged.stream().map(DiskReport.Damaged::of).toList());
     }
 
     private List<String> notAsked() {

@@ -1,11 +1,15 @@
 package flare.background.repair.check;
 
+import org.jspecify.annotations.Nullable;
 import flare.metadata.Referent;
 import java.util.List;
 
 /**
- * The partial or final results of a {@link DiskFsck}.
+ * The partial or final results of a {@link DiskFsck}, and one line of the response to {@code POST /admin/fsck/disks}. Only
+ * the last line has {@code notAsked} and {@code first}.
  *
+ * @param finished true if the check has completed
+ * @param error the reason why the check stopped early, or null
  * @param chunks chunks checked so far
  * @param ofChunks total number of chunks when the check started
  * @param copies recorded copies of the checked chunks
@@ -22,9 +26,10 @@ import java.util.List;
  * @param foreign copies from unknown sessions
  * @param notAsked the parts of the check that could not be completed, with the reasons
  * @param first descriptions of the first findings, followed by the number of the others
- * @param damaged objects and parts with data in lost chunks that the latest step has found
+ * @param damaged objects and parts with data in lost chunks that the latest step has found. An object can be repeated.
  */
 public record DiskReport(
+boolean finished, @Nullable String error,
         long chunks,
         long ofChunks,
         long copies,
@@ -39,11 +44,46 @@ public record DiskReport(
         long foreign,
         List<String> notAsked,
         List<String> first,
-        List<Referent> damaged) {
+        List<Damaged> damaged) {
 
     public DiskReport {
         notAsked = List.copyOf(notAsked);
         first = List.copyOf(first);
         damaged = List.copyOf(damaged);
+    }
+
+    /**
+     * @param version the object's version id, or null for a part or for a version that only the history keeps
+     * @param newest whether this is the current version of the key
+     * @param upload the id of the open multipart upload, or null for a version
+     * @param part the part number, or 0 for a version
+     */
+    public record Damaged(
+            String bucket,
+            String key,
+            @Nullable String version,
+            boolean newest,
+            @Nullable String upload,
+            int part) {
+
+        static Damaged of(Referent referent) {
+            if (referent instanceof Referent.Version of) {
+                return new Damaged(of.bucket().value(), of.key().toString(), of.version().toString(), of.newest(), null, 0);
+            }
+            if (referent instanceof Referent.InHistory of) {
+                return new Damaged(of.bucket().value(), of.key().toString(), null, false, null, 0);
+            }
+            Referent.Part of = (Referent.Part) referent;
+            return new Damaged(of.bucket().value(), of.key().toString(), null, false, of.upload().toString(), of.number());
+        }
+    }
+
+    public boolean coversAll() {
+        return notAsked.isEmpty();
+    }
+
+    /** Returns true if there are unrepaired or foreign copies, or lost chunks. Orphans do not count as damage. */
+    public boolean findsDamage() {
+        return missing > repaired || lost > 0 || foreign > 0;
     }
 }

@@ -1,22 +1,24 @@
 package flare.background.repair.check;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import java.util.List;
 
 /**
- * The result of an on-demand reclaim.
+ * The result of an on-demand reclaim, and the JSON of {@code POST /admin/reclaim}.
  *
- * @param freedCopies copies whose deletion was confirmed
- * @param orphans unreferenced copies that were found
+ * @param copiesDeleted copies whose deletion was confirmed
+ * @param orphansDeleted unreferenced copies that were found
  * @param trashBytes the space that was freed by emptying the trash
- * @param remains one sentence per item not yet reclaimed; empty if the disks hold only referenced data
+ * @param left one sentence per item not yet reclaimed; empty if the disks hold only referenced data
  */
-public record ReclaimReport(long freedCopies, long orphans, long trashBytes, List<String> remains) {
+public record ReclaimReport(long copiesDeleted, long orphansDeleted, long trashBytes, List<String> left) {
 
     public ReclaimReport {
-        remains = List.copyOf(remains);
+        left = List.copyOf(left);
     }
 
+    @JsonProperty
     public boolean complete() {
-        return remains.isEmpty();
+        return left.isEmpty();
     }
 }

@@ -1,5 +1,9 @@
 package flare.background.repair.check;
 
+import com.fasterxml.jackson.annotation.JsonAlias;
+import org.jspecify.annotations.Nullable;
+import java.util.Locale;
+import com.fasterxml.jackson.annotation.JsonValue;
 import flare.background.repair.copies.ScrubPass;
 import flare.metadata.Query;
 import flare.model.NodeState;
@@ -8,24 +12,24 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The last saved scrub progress. Any API process can produce it.
+ * The last saved scrub progress, and the JSON of {@code /admin/scrub}. Any API process can produce it.
  *
- * @param byHand true if an operator started the pass
- * @param pass the current pass; empty between passes
+ * @param manual true if an operator started the pass; the previous release sends it as {@code byHand}
+ * @param pass the current pass; null between passes
  * @param last the last completed pass, if any
  * @param heldCopies current number of copies on nodes that are not LOST
  * @param bytesPerSecond the current scrub rate
- * @param next the scheduled start of the next pass; empty while a pass is running or if none is scheduled
+ * @param next the scheduled start of the next pass; null while a pass is running or if none is scheduled
  */
 public record ScrubReport(
         State state,
-        boolean byHand,
-        Optional<ScrubPass> pass,
-        Optional<ScrubPass> last,
+        @JsonAlias("byHand") boolean manual,
+        @Nullable Pass pass,
+        @Nullable Pass last,
         long heldCopies,
         long heldBytes,
         long bytesPerSecond,
-        Optional<Instant> next) {
+        @Nullable String next) {
 
     public enum State {
         RUNNING,
@@ -34,7 +38,20 @@ public record ScrubReport(
         ORDERED,
         PAUSED,
         /** Scheduled passes are disabled. A pass runs only on request. */
-        OFF
+        OFF;
+
+        @JsonValue
+        public String label() {
+            return name().toLowerCase(Locale.ROOT);
+        }
+    }
+
+    /** A {@link ScrubPass} with readable times. {@code ended} is null while the pass is running. */
+    public record Pass(String started, @Nullable String ended, long copies, long bytes, long corrupt, long missing, long kept, long damaged, long unanswered) {
+
+        private static Pass of(ScrubPass pass) {
+            return new Pass(format(pass.startedMillis()), pass.endedMillis() == 0 ? null : format(pass.endedMillis()), pass.copies(), pass.bytes(), pass.corrupt(), pass.missing(), pass.kept(), pass.damaged(), pass.unanswered());
+        }
     }
 
     static ScrubReport of(Query.WorkerState stored, List<Query.NodeUsage> usages, ScrubPace pace, long nowMillis) {
@@ -50,14 +67,18 @@ public record ScrubReport(
         return new ScrubReport(
                 at,
                 state.running() && state.manual(),
-                state.running() ? Optional.of(state.pass()) : Optional.empty(),
-                state.last().startedMillis() > 0 ? Optional.of(state.last()) : Optional.empty(),
+                state.running() ? Pass.of(state.pass()) : null,
+                state.last().startedMillis() > 0 ? Pass.of(state.last()) : null,
                 copies,
                 bytes,
                 pace.bytesPerSecond(state, bytes, nowMillis),
                 at == State.WAITING
-                        ? Optional.of(Instant.ofEpochMilli(Math.max(nowMillis, pace.nextMillis(state))))
-                        : Optional.empty());
+                        ? format(Math.max(nowMillis, pace.nextMillis(state)))
+                        : null);
+    }
+
+    private static String format(long millis) {
+        return Instant.ofEpochMilli(millis).toString();
     }
 
     private static State state(Query.WorkerState stored, ScrubState state, ScrubPace pace) {

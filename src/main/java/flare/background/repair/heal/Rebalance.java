@@ -98,7 +98,7 @@ public final class Rebalance {
         List<NodeFill> nodes = usages.stream()
                 .filter(usage -> usage.node().state() == NodeState.ACTIVE)
                 .map(usage -> new NodeFill(
-                        usage.node().id(),
+                        usage.node().id().value(),
                         usage.bytes(),
                         plan.shareBytes(usage.node().id())))
                 .toList();

@@ -1,9 +1,11 @@
 package flare.background.repair.heal;
 
+import java.util.Locale;
+import com.fasterxml.jackson.annotation.JsonValue;
 import flare.model.NodeId;
 import java.util.List;
 
-/** The rebalance status as stored in the metadata. Any API process can produce it. */
+/** The stored rebalance status, and the JSON of {@code /admin/rebalance}. Any API process can produce it. */
 public record RebalanceReport(State state, List<NodeFill> nodes) {
 
     public enum State {
@@ -12,11 +14,16 @@ public record RebalanceReport(State state, List<NodeFill> nodes) {
         /** A node change or an operator triggered a rebalance. It is running, or waiting for healing to finish. */
         MOVING,
         /** Canceled until an operator starts it again. */
-        CALLED_OFF
+        CALLED_OFF;
+
+        @JsonValue
+        public String label() {
+            return name().toLowerCase(Locale.ROOT);
+        }
     }
 
     /** The bytes that an ACTIVE node stores, and its fair share according to its weight. */
-    public record NodeFill(NodeId node, long bytes, long shareBytes) {}
+    public record NodeFill(int id, long bytes, long shareBytes) {}
 
     public RebalanceReport {
         nodes = List.copyOf(nodes);

@@ -3,7 +3,7 @@ package flare.background.repair.check;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import flare.admin.DiskCheckLines;
-import flare.admin.json.DiskComparison;
+import flare.background.repair.check.DiskReport;
 import flare.background.repair.MemoryNode;
 import flare.background.repair.World;
 import flare.metadata.Command;
@@ -54,7 +54,7 @@ class DiskFsckTest {
         DiskReport report = compare();
         assertThat(report)
                 .usingRecursiveComparison()
-                .isEqualTo(new DiskReport(12, 12, 24, 26, 2, 0, 0, 0, 0, 0, 0, 0, List.of(), List.of(), List.of()));
+                .isEqualTo(new DiskReport(true, null, 12, 12, 24, 26, 2, 0, 0, 0, 0, 0, 0, 0, List.of(), List.of(), List.of()));
     }
 
     @Test
@@ -101,7 +101,7 @@ class DiskFsckTest {
         DiskReport report = run(world.diskCheck(withoutLocations, BATCH));
 
         assertThat(report.lost()).isOne();
-        assertThat(report.damaged()).containsExactly(object);
+        assertThat(report.damaged()).containsExactly(DiskReport.Damaged.of(object));
     }
 
     @Test
@@ -169,13 +169,15 @@ class DiskFsckTest {
                         ? Collections.nCopies(limit, userOf(new ChunkId(blob, 0)))
                         : chunks.stream().map(DiskFsckTest::userOf).toList());
         DiskCheckLines lines = new DiskCheckLines(world.diskCheck(BATCH));
-        List<DiskComparison> all = new ArrayList<>();
+        List<DiskReport> all = new ArrayList<>();
 
         lines.forEachRemaining(all::add);
 
-        assertThat(all.stream().flatMap(line -> line.damaged().stream()).map(DiskComparison.Damaged::key))
+        assertThat(all.stream().flatMap(line -> line.damaged().stream()).map(DiskReport.Damaged::key))
                 .containsExactlyInAnyOrder("0", "1", "2", "3", "4");
         assertThat(all.get(all.size() - 1).coversAll()).isTrue();
+        assertThat(all.remove(all.size() - 1)).matches(last -> last.finished() && !last.first().isEmpty());
+        assertThat(all).isNotEmpty().noneMatch(line -> line.finished() || !line.first().isEmpty());
     }
 
     @Test

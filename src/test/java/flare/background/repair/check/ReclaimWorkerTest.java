@@ -210,9 +210,9 @@ class ReclaimWorkerTest {
         world.node(2).trashBytes = 80;
         ReclaimReport report = reclaimNow().run(Duration.ofHours(1));
         assertThat(report.trashBytes()).isEqualTo(680);
-        assertThat(report.remains()).isEmpty();
+        assertThat(report.left()).isEmpty();
         assertThat(report.complete()).isTrue();
-        assertThat(report.orphans()).isEqualTo(2);
+        assertThat(report.orphansDeleted()).isEqualTo(2);
         for (int node = 1; node <= 3; node++) {
             assertThat(world.node(node).copies.keySet()).isEqualTo(world.referencedOn(node));
         }
@@ -232,7 +232,7 @@ class ReclaimWorkerTest {
             world.node(2).up = false;
             ReclaimReport report = reclaimNow().run(Duration.ofMillis(1));
             assertThat(report.complete()).isFalse();
-            assertThat(String.join("\n", report.remains()))
+            assertThat(String.join("\n", report.left()))
                     .contains("1 copy belongs to an upload whose outcome is not known yet")
                     .contains("not swept: node 2")
                     .contains("session " + pin.session() + " may still be reading it");
@@ -315,7 +315,7 @@ class ReclaimWorkerTest {
         ReclaimReport report = reclaimNow(large[0], World.SETTINGS.rate().bytes(), new ArrayList<>())
                 .run(Duration.ofMinutes(5));
         assertThat(pages).hasValue(5);
-        assertThat(report.remains()).containsExactly("timed out before all nodes were swept");
+        assertThat(report.left()).containsExactly("timed out before all nodes were swept");
     }
 
     @Test

@@ -3,6 +3,7 @@ package flare.background.repair.check;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.util.Objects;
 import flare.background.worker.Alarm;
 import flare.background.repair.MemoryNode;
 import flare.background.repair.World;
@@ -394,8 +395,8 @@ class ScrubWorkerTest {
         go();
         ScrubReport running = report(pace);
         assertThat(running.state()).isEqualTo(ScrubReport.State.RUNNING);
-        assertThat(running.pass().orElseThrow().corrupt()).isEqualTo(1);
-        assertThat(running.last()).isEmpty();
+        assertThat(Objects.requireNonNull(running.pass()).corrupt()).isEqualTo(1);
+        assertThat(running.last()).isNull();
         assertThat(running.heldCopies()).isEqualTo(39);
         assertThat(running.bytesPerSecond()).isEqualTo(SETTINGS.floor().bytes());
         order(WorkerAction.PAUSE);
@@ -407,8 +408,8 @@ class ScrubWorkerTest {
         order(WorkerAction.RESUME);
         untilIdle();
         assertThat(report(pace).state()).isEqualTo(ScrubReport.State.WAITING);
-        assertThat(report(pace).pass()).isEmpty();
-        assertThat(report(pace).next()).isPresent();
+        assertThat(report(pace).pass()).isNull();
+        assertThat(report(pace).next()).isNotNull();
     }
 
     private ScrubReport report(ScrubPace pace) {
