@@ -1,11 +1,11 @@
 package flare.admin;
 
-import flare.background.repair.check.DiskReport;
-import flare.background.repair.heal.RebalanceReport;
-import flare.background.repair.check.ReclaimReport;
 import flare.admin.json.RepairStatus;
-import flare.background.repair.check.ScrubReport;
 import flare.admin.json.WorkerStatus;
+import flare.background.repair.check.DiskReport;
+import flare.background.repair.check.ReclaimReport;
+import flare.background.repair.check.ScrubReport;
+import flare.background.repair.heal.RebalanceReport;
 import flare.model.NodeId;
 import java.net.URI;
 import java.util.Iterator;

@@ -147,7 +147,8 @@ public final class ClusterStatus implements ProcessStatus {
                                         rebuild.join(),
                                         survival.join(),
                                         recode.join(),
-                                        history.join()), omitted)
+                                        history.join()),
+                                omitted)
                         : withoutMetadata(describeReadFailure(failure)));
     }
 
@@ -161,7 +162,11 @@ public final class ClusterStatus implements ProcessStatus {
             HistoryUsage history) {}
 
     private Status status(
-            Optional<ClusterState> cluster, List<NodeStatus> nodes, Query.Sessions sessions, Stored stored, Set<StatusWarning.Kind> omitted) {
+            Optional<ClusterState> cluster,
+            List<NodeStatus> nodes,
+            Query.Sessions sessions,
+            Stored stored,
+            Set<StatusWarning.Kind> omitted) {
         Query.Counts counts = stored.counts();
         boolean coded = !stored.stripes().bytesByScheme().isEmpty()
                 || cluster.flatMap(state -> state.settings().coding().scheme()).isPresent();
@@ -174,7 +179,10 @@ public final class ClusterStatus implements ProcessStatus {
                         warnings(copies, coded, level, nodes, stored.recode())
                                 .filter(warning -> !omitted.contains(warning.kind()))
                                 .map(StatusWarning::text),
-                        stored.history().warnings(space.room(), metadata.shortage().isPresent()).stream())
+                        stored
+                                .history()
+                                .warnings(space.room(), metadata.shortage().isPresent())
+                                .stream())
                 .toList();
         return new Status(
                 BuildInfo.version(),
@@ -229,7 +237,8 @@ public final class ClusterStatus implements ProcessStatus {
     }
 
     /** Returns warnings about risks of data loss and about partial outages. */
-    private Stream<StatusWarning> warnings(int copies, boolean coded, int level, List<NodeStatus> nodes, RecodeStatus recode) {
+    private Stream<StatusWarning> warnings(
+            int copies, boolean coded, int level, List<NodeStatus> nodes, RecodeStatus recode) {
         List<URI> urls = nodes.stream()
                 .filter(node -> !node.wasRemoved())
                 .map(node -> URI.create(node.url()))

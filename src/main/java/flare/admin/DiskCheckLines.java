@@ -1,13 +1,10 @@
 package flare.admin;
 
-import flare.background.repair.check.DiskReport;
 import flare.background.repair.check.DiskFsck;
-import flare.metadata.Referent;
+import flare.background.repair.check.DiskReport;
 import flare.model.FlareException;
 import java.util.Iterator;
-import java.util.List;
 import java.util.NoSuchElementException;
-import org.jspecify.annotations.Nullable;
 
 /** Runs a {@link DiskFsck} lazily and returns one line of progress per step. */
 public final class DiskCheckLines implements Iterator<DiskReport> {

@@ -1,7 +1,7 @@
 package flare.admin;
 
-import flare.admin.doctor.Finding;
 import flare.admin.doctor.EncryptionKeyCheck;
+import flare.admin.doctor.Finding;
 import flare.admin.json.EncryptedKey;
 import flare.admin.json.EncryptionStatus;
 import flare.admin.json.NamedKeyList;
@@ -61,7 +61,11 @@ public final class KeyAdministration {
         Optional<Finding> missingKey = EncryptionKeyCheck.findMissingKey(state);
         return EncryptionKeyCheck.of(state).stream()
                 .filter(finding -> finding.wayOut() != null)
-                .map(finding -> new StatusWarning(missingKey.filter(finding::equals).isPresent() ? StatusWarning.Kind.MISSING_KEY : StatusWarning.Kind.OTHER, "encryption: " + finding.value() + ". " + finding.wayOut()))
+                .map(finding -> new StatusWarning(
+                        missingKey.filter(finding::equals).isPresent()
+                                ? StatusWarning.Kind.MISSING_KEY
+                                : StatusWarning.Kind.OTHER,
+                        "encryption: " + finding.value() + ". " + finding.wayOut()))
                 .toList();
     }
 

@@ -1,8 +1,8 @@
 package flare.cli;
 
+import flare.admin.json.FsckResult;
 import flare.background.repair.check.DiskReport;
 import flare.background.repair.check.DiskReport.Damaged;
-import flare.admin.json.FsckResult;
 import flare.cli.common.AdminConnection;
 import flare.cli.common.CommandFailedException;
 import flare.cli.common.ExitCode;
@@ -116,8 +116,7 @@ final class FsckCommand implements Callable<Integer> {
                 DiskReport soFar = server.read(json, DiskReport.class);
                 damaged.addAll(soFar.damaged());
                 if (soFar.error() != null) {
-                    server.show(
-                            Json.with(json, Map.of("damaged", damaged)), DiskReport.class, FsckCommand::printFound);
+                    server.show(Json.with(json, Map.of("damaged", damaged)), DiskReport.class, FsckCommand::printFound);
                     throw new CommandFailedException(
                             ExitCode.FAILURE,
                             "The comparison failed after " + Text.count(soFar.chunks(), "chunk") + ": "

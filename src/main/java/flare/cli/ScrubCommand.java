@@ -1,7 +1,7 @@
 package flare.cli;
 
-import flare.background.repair.check.ScrubReport.State;
 import flare.background.repair.check.ScrubReport;
+import flare.background.repair.check.ScrubReport.State;
 import flare.cli.common.AdminConnection;
 import flare.cli.common.CommandGroup;
 import flare.cli.common.ExitCode;

@@ -1,6 +1,5 @@
 package flare.cli;
 
-import picocli.CommandLine.Option;
 import flare.admin.doctor.Diagnosis;
 import flare.admin.http.LeaderProxy;
 import flare.admin.json.CertificateStatus;
@@ -20,6 +19,7 @@ import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 
 @Command(
         name = "status",
@@ -157,7 +157,9 @@ final class StatusCommand implements Callable<Integer> {
     }
 
     private void printWorkers(List<WorkerStatus> workers, PrintWriter out) {
-        List<WorkerStatus> shown = workers.stream().filter(worker -> all || !worker.hasNothingToReport()).toList();
+        List<WorkerStatus> shown = workers.stream()
+                .filter(worker -> all || !worker.hasNothingToReport())
+                .toList();
         if (!shown.isEmpty()) {
             workers(out, shown);
         }

@@ -1,24 +1,21 @@
 package flare.node;
 
-import flare.background.worker.Alarm;
 import flare.admin.BackgroundWork;
 import flare.admin.DiskCheckLines;
-import flare.background.repair.check.DiskReport;
-import flare.background.housekeeping.LifecycleReport;
-import flare.background.repair.heal.RebalanceReport;
-import flare.background.repair.check.ReclaimReport;
 import flare.admin.json.RepairStatus;
-import flare.background.repair.check.ScrubReport;
 import flare.admin.json.WorkerStatus;
 import flare.background.repair.Repair;
 import flare.background.repair.RepairControl;
-import flare.background.repair.copies.ScrubPass;
+import flare.background.repair.check.DiskReport;
+import flare.background.repair.check.ReclaimReport;
+import flare.background.repair.check.ScrubReport;
+import flare.background.repair.heal.RebalanceReport;
+import flare.background.worker.Alarm;
 import flare.background.worker.Progress;
 import flare.metadata.Command.WorkerAction;
 import flare.model.NodeId;
 import java.net.URI;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
@@ -70,8 +67,8 @@ record RepairAdmin(Repair repair, ActorSystem<?> system) implements BackgroundWo
                 progress.estimatedEnd().map(Duration::toSeconds).orElse(null),
                 progress.note(),
                 progress.alarm().map(Alarm::text).orElse(null),
- progress.alarm().map(alarm -> alarm.kind().label()).orElse(null),
- progress.routineNote());
+                progress.alarm().map(alarm -> alarm.kind().label()).orElse(null),
+                progress.routineNote());
     }
 
     @Override

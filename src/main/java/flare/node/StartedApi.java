@@ -1,10 +1,9 @@
 package flare.node;
 
-import flare.admin.StatusWarning;
-import java.util.Set;
 import flare.admin.ApiProcess;
 import flare.admin.ClusterTrace;
 import flare.admin.OtherProcesses;
+import flare.admin.StatusWarning;
 import flare.admin.doctor.Doctor;
 import flare.auth.iam.Logins;
 import flare.auth.iam.RootAccount;
@@ -16,6 +15,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;

@@ -45,7 +45,9 @@ class AlarmKindsTest {
     void unreadableDataCorrectsTheSurvivalWhateverItsSummarySays() {
         String summary = "some objects may be unreadable ('flare fsck --disks' lists them)";
 
-        assertThat(new Survives(2, 1, 2, 1, 2, 2, 2, false, summary).withUnreadableData().disks())
+        assertThat(new Survives(2, 1, 2, 1, 2, 2, 2, false, summary)
+                        .withUnreadableData()
+                        .disks())
                 .isZero();
     }
 

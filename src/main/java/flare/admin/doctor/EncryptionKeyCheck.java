@@ -1,10 +1,10 @@
 package flare.admin.doctor;
 
-import java.util.Optional;
 import flare.object.EncryptionKeys;
 import flare.object.EncryptionKeys.State;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /** Checks that this process has the encryption key file, and that the file is not on a disk with encrypted data. */
@@ -86,21 +86,21 @@ public final class EncryptionKeyCheck implements Check {
                 .filter(key -> !state.memoryOnly().contains(key))
                 .toList();
         if (lost.isEmpty()) {
-return Optional.empty();
-}
-return Optional.of(Finding.fail(
-                    NAME,
-                    state.file(),
-                    "the key " + String.join(", ", lost) + " is missing" + cause(state)
- + " and no other process supplied it, so this process cannot read or write encrypted objects",
-                    state.staticKey()
-                                    .map(key -> "The static key has the fingerprint " + key + ". ")
-                                    .orElse("")
-                            + "In a cluster, start the other machines, from which this one fetches the key. "
-                            + "If the missing key is a static key, restart with it in FLARE_STATIC_KEY or"
-                            + " MINIO_KMS_SECRET_KEY. Otherwise, it is in a key file. "
-                            + "Copy the file encryption-key from your backup, or from 'flare encryption export-key' on a machine that has it, to "
-                            + state.file()));
+            return Optional.empty();
+        }
+        return Optional.of(Finding.fail(
+                NAME,
+                state.file(),
+                "the key " + String.join(", ", lost) + " is missing" + cause(state)
+                        + " and no other process supplied it, so this process cannot read or write encrypted objects",
+                state.staticKey()
+                                .map(key -> "The static key has the fingerprint " + key + ". ")
+                                .orElse("")
+                        + "In a cluster, start the other machines, from which this one fetches the key. "
+                        + "If the missing key is a static key, restart with it in FLARE_STATIC_KEY or"
+                        + " MINIO_KMS_SECRET_KEY. Otherwise, it is in a key file. "
+                        + "Copy the file encryption-key from your backup, or from 'flare encryption export-key' on a machine that has it, to "
+                        + state.file()));
     }
 
     private static String cause(State state) {

@@ -41,7 +41,9 @@ public record RepairStatus(String state, long lacking, long pulling, long freed,
                         worker.perSecond(),
                         worker.secondsLeft(),
                         "resuming",
-null, null, false)
+                        null,
+                        null,
+                        false)
                 : worker;
     }
 }

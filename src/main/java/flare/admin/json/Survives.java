@@ -38,7 +38,7 @@ public record Survives(
                         0,
                         0,
                         metadataDisks,
-true,
+                        true,
                         "no further failure: some objects are already unreadable ('flare fsck --disks' lists them)");
     }
 }

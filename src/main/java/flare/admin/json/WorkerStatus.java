@@ -53,10 +53,7 @@ public record WorkerStatus(
 
     /** Returns true if the worker is neither busy, paused, waiting nor failing. */
     public boolean hasNothingToReport() {
-        return !state.equals("busy")
-                && !state.equals("failing")
-                && alarm == null
-                && (note.isEmpty() || routineNote);
+        return !state.equals("busy") && !state.equals("failing") && alarm == null && (note.isEmpty() || routineNote);
     }
 
     /** Returns true if this is the heal worker and it is not working. No end time can be estimated then. */

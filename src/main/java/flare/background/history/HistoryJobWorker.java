@@ -1,7 +1,7 @@
 package flare.background.history;
 
-import flare.background.worker.Alarm;
 import flare.background.repair.ReadabilityCheck;
+import flare.background.worker.Alarm;
 import flare.background.worker.BlockingMetadata;
 import flare.background.worker.Worker;
 import flare.background.worker.Worker.Stats;

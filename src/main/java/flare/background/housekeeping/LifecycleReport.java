@@ -1,15 +1,14 @@
 package flare.background.housekeeping;
 
-import org.jspecify.annotations.Nullable;
-import java.util.Locale;
 import com.fasterxml.jackson.annotation.JsonValue;
 import flare.background.housekeeping.LifecycleMetrics.Kind;
 import flare.metadata.WorkerCursor;
 import java.time.Instant;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The status of lifecycle processing, and the JSON of {@code /admin/lifecycle}. Any API process can produce it.
@@ -21,7 +20,12 @@ import java.util.TreeMap;
  * @param last the last completed pass, or null
  */
 public record LifecycleReport(
-        State state, long buckets, List<String> waiting, long waitingBuckets, String midnight, @Nullable Pass last) {
+        State state,
+        long buckets,
+        List<String> waiting,
+        long waitingBuckets,
+        String midnight,
+        @Nullable Pass last) {
 
     public enum State {
         /** Some buckets have rules that still need to be applied. */

@@ -94,7 +94,11 @@ public final class TrimWorker implements Worker {
 
     @Override
     public Stats stats() {
-        return new Stats(deleted, pending.isEmpty() ? 0 : -1, alarm.isPresent() ? "" : warning.orElse(""), alarm.map(Alarm::other));
+        return new Stats(
+                deleted,
+                pending.isEmpty() ? 0 : -1,
+                alarm.isPresent() ? "" : warning.orElse(""),
+                alarm.map(Alarm::other));
     }
 
     @Override

@@ -1,8 +1,8 @@
 package flare.background.repair;
 
-import flare.background.worker.Alarm;
 import flare.background.repair.check.OrphanSweep;
 import flare.background.repair.heal.HealWorker;
+import flare.background.worker.Alarm;
 import flare.background.worker.PausableWorker.Flag;
 import flare.metadata.Command;
 import flare.metadata.CommitLimit;
@@ -22,7 +22,8 @@ public final class RepairControl {
     static final Flag REPAIR_PAUSE = Flag.resumedBy(HealWorker.NAME, "repair");
 
     /** Pauses all workers that delete data. A metadata restore sets this flag. */
-    static final Flag DELETION_PAUSE = new Flag(WorkerCursor.RECLAIM, "paused", Optional.of(Alarm.deletionStopped(WorkerCursor.RESTORED)));
+    static final Flag DELETION_PAUSE =
+            new Flag(WorkerCursor.RECLAIM, "paused", Optional.of(Alarm.deletionStopped(WorkerCursor.RESTORED)));
 
     /**
      * The status of repair.

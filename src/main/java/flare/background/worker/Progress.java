@@ -40,6 +40,7 @@ public record Progress(
         boolean predictable = state == State.BUSY && stats.left() > 0 && perSecond > MIN_RATE_PER_SECOND;
         Optional<Duration> end =
                 predictable ? Optional.of(Duration.ofSeconds((long) (stats.left() / perSecond))) : Optional.empty();
-        return new Progress(worker, state, stats.done(), stats.left(), perSecond, end, note, stats.alarm(), stats.routineNote());
+        return new Progress(
+                worker, state, stats.done(), stats.left(), perSecond, end, note, stats.alarm(), stats.routineNote());
     }
 }

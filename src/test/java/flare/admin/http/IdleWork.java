@@ -1,21 +1,16 @@
 package flare.admin.http;
 
 import flare.admin.BackgroundWork;
-import flare.admin.DiskCheckLines;
-import flare.background.repair.check.DiskReport;
-import flare.background.housekeeping.LifecycleReport;
-import flare.background.repair.heal.RebalanceReport;
-import flare.background.repair.check.ReclaimReport;
 import flare.admin.json.RepairStatus;
-import flare.background.repair.check.ScrubReport;
 import flare.admin.json.WorkerStatus;
-import flare.metadata.Referent;
-import flare.model.BucketName;
+import flare.background.housekeeping.LifecycleReport;
+import flare.background.repair.check.DiskReport;
+import flare.background.repair.check.ReclaimReport;
+import flare.background.repair.check.ScrubReport;
+import flare.background.repair.heal.RebalanceReport;
 import flare.model.Fault;
 import flare.model.FlareException;
 import flare.model.NodeId;
-import flare.model.ObjectKey;
-import flare.model.VersionId;
 import java.net.URI;
 import java.util.Iterator;
 import java.util.List;
@@ -48,13 +43,14 @@ final class IdleWork implements BackgroundWork {
 
     @Override
     public CompletionStage<RebalanceReport> rebalance() {
-        return CompletableFuture.completedStage(
-                new RebalanceReport(RebalanceReport.State.MOVING, List.of(new RebalanceReport.NodeFill(2, 30 << 20, 20 << 20))));
+        return CompletableFuture.completedStage(new RebalanceReport(
+                RebalanceReport.State.MOVING, List.of(new RebalanceReport.NodeFill(2, 30 << 20, 20 << 20))));
     }
 
     @Override
     public CompletionStage<RebalanceReport> setRebalance(boolean wanted) {
-        return CompletableFuture.completedStage(new RebalanceReport(wanted ? RebalanceReport.State.BALANCED : RebalanceReport.State.CALLED_OFF, List.of()));
+        return CompletableFuture.completedStage(new RebalanceReport(
+                wanted ? RebalanceReport.State.BALANCED : RebalanceReport.State.CALLED_OFF, List.of()));
     }
 
     @Override
@@ -65,7 +61,11 @@ final class IdleWork implements BackgroundWork {
                         () -> repairStatus("running", 5),
                         () -> repairStatus("paused", 5),
                         () -> repairStatus("running", 0)),
-                new Pausable("scrub", this::scrubbing, () -> scrub(ScrubReport.State.PAUSED), () -> scrub(ScrubReport.State.RUNNING)),
+                new Pausable(
+                        "scrub",
+                        this::scrubbing,
+                        () -> scrub(ScrubReport.State.PAUSED),
+                        () -> scrub(ScrubReport.State.RUNNING)),
                 new Pausable(
                         "lifecycle",
                         () -> lifecycle(LifecycleReport.State.WAITING),
@@ -88,7 +88,9 @@ final class IdleWork implements BackgroundWork {
     }
 
     private static DiskReport diskReport(boolean finished, boolean repair) {
-        return new DiskReport(finished, null,
+        return new DiskReport(
+                finished,
+                null,
                 8,
                 9,
                 16,
@@ -102,7 +104,8 @@ final class IdleWork implements BackgroundWork {
                 0,
                 0,
                 List.of(),
- finished ? List.of("chunk 1/0: node 2 lacks its copy") : List.of(), List.of(new DiskReport.Damaged("photos", "cat", "null", true, null, 0)));
+                finished ? List.of("chunk 1/0: node 2 lacks its copy") : List.of(),
+                List.of(new DiskReport.Damaged("photos", "cat", "null", true, null, 0)));
     }
 
     private CompletionStage<ScrubReport> scrubbing() {

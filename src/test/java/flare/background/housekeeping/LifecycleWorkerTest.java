@@ -3,7 +3,6 @@ package flare.background.housekeeping;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import java.util.Objects;
 import flare.background.repair.World;
 import flare.background.worker.BlockingMetadata;
 import flare.background.worker.Worker.Step;
@@ -50,6 +49,7 @@ import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
@@ -662,7 +662,8 @@ class LifecycleWorkerTest {
         LifecycleReport done = ask.await(lifecycle.report());
         assertThat(done.state()).isEqualTo(LifecycleReport.State.WAITING);
         assertThat(done.buckets()).isEqualTo(1);
-        assertThat(done.midnight()).isEqualTo(LifecycleDays.REAL.after(metadata.now, 0).toString());
+        assertThat(done.midnight())
+                .isEqualTo(LifecycleDays.REAL.after(metadata.now, 0).toString());
         assertThat(Objects.requireNonNull(done.last()).objects()).isEqualTo(1);
         assertThat(ask.await(lifecycle.pause(true)).state()).isEqualTo(LifecycleReport.State.PAUSED);
         assertThat(ask.await(lifecycle.pause(false)).state()).isEqualTo(LifecycleReport.State.WAITING);

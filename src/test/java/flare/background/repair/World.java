@@ -1,6 +1,5 @@
 package flare.background.repair;
 
-import flare.background.worker.Alarm;
 import flare.background.repair.check.DiskFsck;
 import flare.background.repair.check.DiskRepair;
 import flare.background.repair.check.LostChunks;
@@ -15,6 +14,7 @@ import flare.background.repair.heal.HealTargets;
 import flare.background.repair.heal.HealWorker;
 import flare.background.repair.heal.RebalanceWorker;
 import flare.background.repair.nodes.NodeWatch;
+import flare.background.worker.Alarm;
 import flare.background.worker.BlockingMetadata;
 import flare.background.worker.Worker;
 import flare.config.RepairSettings;

@@ -1,6 +1,5 @@
 package flare.background.repair.check;
 
-import org.jspecify.annotations.Nullable;
 import flare.background.repair.copies.CopyVerifier;
 import flare.background.repair.copies.CopyVerifier.Verdict;
 import flare.background.worker.BlockingMetadata;
@@ -29,6 +28,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Compares the chunk records with the disks in both directions, finding recorded copies that are missing and stored
@@ -122,7 +122,9 @@ public final class DiskFsck {
     /** Returns the results so far. With an {@code error}, they are the final results of a check that has failed. */
     public DiskReport report(@Nullable String error) {
         boolean isLast = finished || error != null;
-        return new DiskReport(finished, error,
+        return new DiskReport(
+                finished,
+                error,
                 findings.chunks,
                 ofChunks,
                 findings.copies,
@@ -135,7 +137,9 @@ public final class DiskFsck {
                 orphans,
                 unlocated,
                 foreign,
-isLast ? notAsked() : List.of(), isLast ? findings.describe() : List.of(), damaged.stream().map(DiskReport.Damaged::of).toList());
+                isLast ? notAsked() : List.of(),
+                isLast ? findings.describe() : List.of(),
+                damaged.stream().map(DiskReport.Damaged::of).toList());
     }
 
     private List<String> notAsked() {

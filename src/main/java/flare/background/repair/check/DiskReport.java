@@ -1,8 +1,8 @@
 package flare.background.repair.check;
 
-import org.jspecify.annotations.Nullable;
 import flare.metadata.Referent;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The partial or final results of a {@link DiskFsck}, and one line of the response to {@code POST /admin/fsck/disks}. Only
@@ -29,7 +29,8 @@ import java.util.List;
  * @param damaged objects and parts with data in lost chunks that the latest step has found. An object can be repeated.
  */
 public record DiskReport(
-boolean finished, @Nullable String error,
+        boolean finished,
+        @Nullable String error,
         long chunks,
         long ofChunks,
         long copies,
@@ -68,13 +69,20 @@ boolean finished, @Nullable String error,
 
         static Damaged of(Referent referent) {
             if (referent instanceof Referent.Version of) {
-                return new Damaged(of.bucket().value(), of.key().toString(), of.version().toString(), of.newest(), null, 0);
+                return new Damaged(
+                        of.bucket().value(), of.key().toString(), of.version().toString(), of.newest(), null, 0);
             }
             if (referent instanceof Referent.InHistory of) {
                 return new Damaged(of.bucket().value(), of.key().toString(), null, false, null, 0);
             }
             Referent.Part of = (Referent.Part) referent;
-            return new Damaged(of.bucket().value(), of.key().toString(), null, false, of.upload().toString(), of.number());
+            return new Damaged(
+                    of.bucket().value(),
+                    of.key().toString(),
+                    null,
+                    false,
+                    of.upload().toString(),
+                    of.number());
         }
     }
 

@@ -345,8 +345,8 @@ public final class OrphanSweep implements Worker {
         long inPass = (isLimited ? found.size() - expected : 0) + (pass.freeing ? pass.freed : pass.unexpected);
         long limit = Math.max(settings.orphanStopCount(), (long) (settings.orphanStopShare() * copies));
         if (!limitLifted && inPass > limit) {
-            stop(Alarm.deletionStopped("found more than " + Plurals.count(limit, "orphan") + ", most recently on node " + visit.node()
-                    + "; if they can be deleted, run 'flare repair resume --orphans'"));
+            stop(Alarm.deletionStopped("found more than " + Plurals.count(limit, "orphan") + ", most recently on node "
+                    + visit.node() + "; if they can be deleted, run 'flare repair resume --orphans'"));
         } else if (pass.freeing) {
             freed += metadata.submit(new Command.FreeOrphans(visit.node(), found, term))
                     .size();
@@ -413,6 +413,7 @@ public final class OrphanSweep implements Worker {
     public Stats stats() {
         String note = alarm.map(reason -> "stopped")
                 .orElseGet(() -> node == null ? lastPass.map(Findings::summary).orElse("") : "node " + node.node());
-        return new Stats(freed, nodesLeft.size() + (node == null ? 0 : 1), note, alarm, alarm.isEmpty() && node == null);
+        return new Stats(
+                freed, nodesLeft.size() + (node == null ? 0 : 1), note, alarm, alarm.isEmpty() && node == null);
     }
 }

@@ -1,8 +1,8 @@
 package flare.background.repair.check;
 
-import flare.background.worker.Alarm;
 import flare.background.repair.check.RestartScan.Visit;
 import flare.background.repair.copies.BadCopyHandler;
+import flare.background.worker.Alarm;
 import flare.background.worker.BlockingMetadata;
 import flare.background.worker.SavedScan;
 import flare.background.worker.Worker;

@@ -1,15 +1,14 @@
 package flare.background.repair.check;
 
 import com.fasterxml.jackson.annotation.JsonAlias;
-import org.jspecify.annotations.Nullable;
-import java.util.Locale;
 import com.fasterxml.jackson.annotation.JsonValue;
 import flare.background.repair.copies.ScrubPass;
 import flare.metadata.Query;
 import flare.model.NodeState;
 import java.time.Instant;
 import java.util.List;
-import java.util.Optional;
+import java.util.Locale;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The last saved scrub progress, and the JSON of {@code /admin/scrub}. Any API process can produce it.
@@ -47,10 +46,28 @@ public record ScrubReport(
     }
 
     /** A {@link ScrubPass} with readable times. {@code ended} is null while the pass is running. */
-    public record Pass(String started, @Nullable String ended, long copies, long bytes, long corrupt, long missing, long kept, long damaged, long unanswered) {
+    public record Pass(
+            String started,
+            @Nullable String ended,
+            long copies,
+            long bytes,
+            long corrupt,
+            long missing,
+            long kept,
+            long damaged,
+            long unanswered) {
 
         private static Pass of(ScrubPass pass) {
-            return new Pass(format(pass.startedMillis()), pass.endedMillis() == 0 ? null : format(pass.endedMillis()), pass.copies(), pass.bytes(), pass.corrupt(), pass.missing(), pass.kept(), pass.damaged(), pass.unanswered());
+            return new Pass(
+                    format(pass.startedMillis()),
+                    pass.endedMillis() == 0 ? null : format(pass.endedMillis()),
+                    pass.copies(),
+                    pass.bytes(),
+                    pass.corrupt(),
+                    pass.missing(),
+                    pass.kept(),
+                    pass.damaged(),
+                    pass.unanswered());
         }
     }
 
@@ -72,9 +89,7 @@ public record ScrubReport(
                 copies,
                 bytes,
                 pace.bytesPerSecond(state, bytes, nowMillis),
-                at == State.WAITING
-                        ? format(Math.max(nowMillis, pace.nextMillis(state)))
-                        : null);
+                at == State.WAITING ? format(Math.max(nowMillis, pace.nextMillis(state))) : null);
     }
 
     private static String format(long millis) {

@@ -1,8 +1,8 @@
 package flare.background.repair.check;
 
-import flare.background.worker.Alarm;
 import flare.background.repair.copies.BadCopyHandler;
 import flare.background.repair.copies.ScrubPass;
+import flare.background.worker.Alarm;
 import flare.background.worker.BlockingMetadata;
 import flare.background.worker.Worker;
 import flare.metadata.Command;
@@ -289,8 +289,8 @@ final class ScrubWorker implements Worker {
         long without = Math.max(now.pass().damaged(), now.last().damaged());
         if (without > 0) {
             String examples = damaged.isEmpty() ? "see the log for their ids" : "for example " + damaged;
-            return Optional.of(Alarm.unreadableData(Plurals.count(without, "chunk has", "chunks have")
-                    + " no good copy (" + examples + ")"));
+            return Optional.of(Alarm.unreadableData(
+                    Plurals.count(without, "chunk has", "chunks have") + " no good copy (" + examples + ")"));
         }
         damaged.clear();
         return pace.isOverdue(now, nowMillis)

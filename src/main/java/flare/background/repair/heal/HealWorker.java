@@ -353,6 +353,7 @@ public final class HealWorker implements Worker {
                 done,
                 queue.left() + copiesOnLeavingNodes,
                 note,
-                alarm.map(Alarm::other).or(() -> evacuation.alarm().or(unrecoverable::alarm).map(Alarm::unreadableData)));
+                alarm.map(Alarm::other)
+                        .or(() -> evacuation.alarm().or(unrecoverable::alarm).map(Alarm::unreadableData)));
     }
 }

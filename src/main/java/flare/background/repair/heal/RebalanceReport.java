@@ -1,9 +1,8 @@
 package flare.background.repair.heal;
 
-import java.util.Locale;
 import com.fasterxml.jackson.annotation.JsonValue;
-import flare.model.NodeId;
 import java.util.List;
+import java.util.Locale;
 
 /** The stored rebalance status, and the JSON of {@code /admin/rebalance}. Any API process can produce it. */
 public record RebalanceReport(State state, List<NodeFill> nodes) {

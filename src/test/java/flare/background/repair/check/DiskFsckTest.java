@@ -3,7 +3,6 @@ package flare.background.repair.check;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import flare.admin.DiskCheckLines;
-import flare.background.repair.check.DiskReport;
 import flare.background.repair.MemoryNode;
 import flare.background.repair.World;
 import flare.metadata.Command;
@@ -54,7 +53,8 @@ class DiskFsckTest {
         DiskReport report = compare();
         assertThat(report)
                 .usingRecursiveComparison()
-                .isEqualTo(new DiskReport(true, null, 12, 12, 24, 26, 2, 0, 0, 0, 0, 0, 0, 0, List.of(), List.of(), List.of()));
+                .isEqualTo(new DiskReport(
+                        true, null, 12, 12, 24, 26, 2, 0, 0, 0, 0, 0, 0, 0, List.of(), List.of(), List.of()));
     }
 
     @Test
@@ -176,8 +176,11 @@ class DiskFsckTest {
         assertThat(all.stream().flatMap(line -> line.damaged().stream()).map(DiskReport.Damaged::key))
                 .containsExactlyInAnyOrder("0", "1", "2", "3", "4");
         assertThat(all.get(all.size() - 1).coversAll()).isTrue();
-        assertThat(all.remove(all.size() - 1)).matches(last -> last.finished() && !last.first().isEmpty());
-        assertThat(all).isNotEmpty().noneMatch(line -> line.finished() || !line.first().isEmpty());
+        assertThat(all.remove(all.size() - 1))
+                .matches(last -> last.finished() && !last.first().isEmpty());
+        assertThat(all)
+                .isNotEmpty()
+                .noneMatch(line -> line.finished() || !line.first().isEmpty());
     }
 
     @Test

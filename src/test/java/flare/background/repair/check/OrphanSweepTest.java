@@ -2,9 +2,9 @@ package flare.background.repair.check;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import flare.background.worker.Alarm;
 import flare.background.repair.MemoryNode;
 import flare.background.repair.World;
+import flare.background.worker.Alarm;
 import flare.data.DataNodeException;
 import flare.metadata.Command;
 import flare.metadata.Query;

@@ -2,8 +2,8 @@ package flare.background.repair.check;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import flare.background.worker.Alarm;
 import flare.background.repair.World;
+import flare.background.worker.Alarm;
 import flare.metadata.Command;
 import flare.metadata.WorkerCursor;
 import flare.model.ChunkId;

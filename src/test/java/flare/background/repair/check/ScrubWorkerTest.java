@@ -3,11 +3,10 @@ package flare.background.repair.check;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import java.util.Objects;
-import flare.background.worker.Alarm;
 import flare.background.repair.MemoryNode;
 import flare.background.repair.World;
 import flare.background.repair.copies.ScrubPass;
+import flare.background.worker.Alarm;
 import flare.background.worker.Worker.Step;
 import flare.config.ScrubSettings;
 import flare.data.DataNode;
@@ -25,6 +24,7 @@ import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
 class ScrubWorkerTest {

@@ -2,10 +2,10 @@ package flare.background.repair.check;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import flare.background.worker.Alarm;
 import flare.background.repair.MemoryStripes;
 import flare.background.repair.World;
 import flare.background.repair.heal.HealWorker;
+import flare.background.worker.Alarm;
 import flare.config.Settings;
 import flare.metadata.Command;
 import flare.model.ChunkId;

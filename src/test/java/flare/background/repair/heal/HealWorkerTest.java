@@ -2,9 +2,9 @@ package flare.background.repair.heal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import flare.background.worker.Alarm;
 import flare.background.repair.MemoryNode;
 import flare.background.repair.World;
+import flare.background.worker.Alarm;
 import flare.background.worker.Worker;
 import flare.metadata.Command;
 import flare.metadata.Query;

@@ -2,8 +2,8 @@ package flare.background.repair.nodes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import flare.background.worker.Alarm;
 import flare.background.repair.World;
+import flare.background.worker.Alarm;
 import flare.background.worker.Worker;
 import flare.background.worker.Worker.Step;
 import flare.metadata.ChangeSignal;
