@@ -1,5 +1,6 @@
 package flare.admin;
 
+import flare.model.setting.SettingCondition;
 import flare.admin.json.BucketQuota;
 import flare.admin.json.NodeStatus;
 import flare.admin.json.SpaceStatus;
@@ -45,19 +46,26 @@ public final class SpaceAdministration {
 
     /** Sets a bucket's quota, or fails with NO_SUCH_BUCKET. */
     public CompletionStage<BucketQuota> setQuota(BucketName bucket, Quota quota) {
+return setQuota(bucket, quota, Optional.empty());
+}
+
+ public CompletionStage<BucketQuota> setQuota(BucketName bucket, Quota quota, Optional<SettingCondition> condition) {
         return metadata.read(new Query.FindBucket(bucket))
                 .thenApply(id -> id.orElseThrow(() -> noSuchBucket(bucket)))
-                .thenCompose(id -> CommitLimit.submitAdmin(metadata.metadata(), new Command.SetQuota(id, quota)))
+                .thenCompose(id -> CommitLimit.submitAdmin(metadata.metadata(), Command.Conditional.of(condition, new Command.SetQuota(id, quota))))
                 .thenApply(done -> BucketQuota.of(bucket.value(), quota));
     }
 
     /** Returns a bucket's quota, or fails with NO_SUCH_BUCKET. */
     public CompletionStage<Quota> quota(BucketName bucket) {
+        return usage(bucket).thenApply(found -> new Quota(Optional.ofNullable(found.maxBytes()), Optional.ofNullable(found.maxObjects())));
+    }
+
+    /** Returns a bucket's usage and quota, or fails with NO_SUCH_BUCKET. */
+    public CompletionStage<SpaceStatus.BucketSpace> usage(BucketName bucket) {
         return allBuckets()
                 .thenApply(all -> all.stream()
                         .filter(found -> found.name().equals(bucket.value()))
-                        .map(found -> new Quota(
-                                Optional.ofNullable(found.maxBytes()), Optional.ofNullable(found.maxObjects())))
                         .findAny()
                         .orElseThrow(() -> noSuchBucket(bucket)));
     }

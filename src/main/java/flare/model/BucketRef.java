@@ -1,5 +1,6 @@
 package flare.model;
 
+import flare.model.setting.SettingCondition;
 import java.util.Optional;
 
 /**
@@ -9,15 +10,16 @@ import java.util.Optional;
  * @param authorized the bucket that was used for authorization, or empty if the name alone identifies the bucket
  * @param cause the request, which is recorded with its changes if the bucket has a change log
  * @param announcement present if the request may send the id of its new version before the commit
+ * @param condition the precondition of a request that changes one of the bucket's settings
  */
 public record BucketRef(
         BucketName name,
         Optional<BucketInfo> authorized,
         Optional<Cause> cause,
-        Optional<VersionAnnouncement> announcement) {
+        Optional<VersionAnnouncement> announcement, Optional<SettingCondition> condition) {
 
     public BucketRef(BucketName name, Optional<BucketInfo> authorized) {
-        this(name, authorized, Optional.empty(), Optional.empty());
+        this(name, authorized, Optional.empty(), Optional.empty(), Optional.empty());
     }
 
     public static BucketRef named(BucketName name) {
@@ -29,11 +31,20 @@ public record BucketRef(
     }
 
     public BucketRef withCause(Cause request) {
-        return new BucketRef(name, authorized, Optional.of(request), announcement);
+        return new BucketRef(name, authorized, Optional.of(request), announcement, condition);
+    }
+
+    public BucketRef withCondition(Optional<SettingCondition> required) {
+        return new BucketRef(name, authorized, cause, announcement, required);
+    }
+
+    /** Returns the same request, bound to the given state of its bucket. */
+    public BucketRef in(BucketInfo bucket) {
+        return new BucketRef(bucket.name(), Optional.of(bucket), cause, announcement, condition);
     }
 
     public BucketRef with(VersionAnnouncement early) {
-        return new BucketRef(name, authorized, cause, Optional.of(early));
+        return new BucketRef(name, authorized, cause, Optional.of(early), condition);
     }
 
     /** Returns the cause for the command that adds the request's version. Call it immediately before the commit. */

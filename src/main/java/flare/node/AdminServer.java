@@ -209,7 +209,8 @@ final class AdminServer {
                     new Console.Server(
                             api.objects(),
                             new LeaderProxy(system, routes(), Objects.requireNonNull(peerCalls)),
-                            api.admin().identity().ownKeys(),
+                            api.admin().reader(),
+api.admin().identity().ownKeys(),
                             api.logins(),
                             api.providerLogins(),
                             api.sessions(),

@@ -1,5 +1,7 @@
 package flare.object;
 
+import flare.model.setting.SettingCondition;
+import flare.model.setting.SettingRef;
 import flare.model.BucketId;
 import flare.model.BucketInfo;
 import flare.model.BucketInfo.Document;
@@ -28,6 +30,12 @@ public interface BucketService {
 
     /** Returns the current state of a bucket, including its configuration documents, such as the bucket policy. */
     CompletionStage<Optional<BucketInfo>> find(BucketName name);
+
+    /** Returns the ETag of a setting, or empty if the setting is not stored. */
+    CompletionStage<Optional<String>> etag(SettingRef setting);
+
+    /** Returns a view of this service whose changes of settings fail with PRECONDITION_FAILED unless the condition holds. */
+    BucketService when(Optional<SettingCondition> condition);
 
     /**
      * Lists buckets in name order, without their configuration documents (policy, CORS and so on).

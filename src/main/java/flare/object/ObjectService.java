@@ -174,7 +174,7 @@ public interface ObjectService {
         /** Returns a copy of this reference that is bound to the bucket for which the request was authorized. */
         public VersionRef in(BucketInfo authorized) {
             return new VersionRef(
-                    new BucketRef(authorized.name(), Optional.of(authorized), bucket.cause(), bucket.announcement()),
+                    bucket.in(authorized),
                     key,
                     version,
                     customerKey);

@@ -1,5 +1,6 @@
 package flare.s3;
 
+import flare.object.EncryptionDefaults;
 import flare.auth.iam.SessionIssuer;
 import flare.auth.oidc.WebIdentities;
 import flare.config.MinioBehavior;
@@ -68,6 +69,7 @@ final class Handlers {
     private final ObjectHandlers objects;
     private final BucketHandlers buckets;
     private final BucketConfigHandlers configs;
+    private final ConditionalSettings conditionalSettings;
     private final UnsupportedConfigHandlers unsupported;
     private final Cors cors;
     private final ServerNames names;
@@ -121,6 +123,7 @@ final class Handlers {
         this.replication = new ReplicationHandlers(services.buckets(), buckets, bodies);
         this.objects = new ObjectHandlers(objects, lifecycles, replication, settings.object(), minio, materializer);
         this.configs = new BucketConfigHandlers(buckets, bodies);
+ this.conditionalSettings = new ConditionalSettings(services.buckets());
         this.notifications = new NotificationHandlers(services.buckets(), buckets, bodies);
         this.unsupported = new UnsupportedConfigHandlers(buckets, bodies);
         this.listeners = new ListenHandler(services.changes().listeners(), buckets, authorizer, settings);
@@ -165,7 +168,11 @@ final class Handlers {
         return reclaimable;
     }
 
-    Authorizer authorizer() {
+    EncryptionDefaults encryptionDefaults() {
+return service.encryptionDefaults();
+}
+
+ Authorizer authorizer() {
         return authorizer;
     }
 
@@ -201,7 +208,7 @@ final class Handlers {
         if (operation instanceof Operation.OfObject of) {
             return handleObject(of.route(), bucket(of.bucket(), request), of.key(), request);
         } else if (operation instanceof Operation.OfBucket of) {
-            return handleBucket(of.route(), bucket(of.bucket(), request), request);
+            return conditionalSettings.handle(of.route(), bucket(of.bucket(), request), request.head().headers(), bucket -> handleBucket(of.route(), bucket, request));
         }
         return handleService(((Operation.OfService) operation).route(), request);
     }

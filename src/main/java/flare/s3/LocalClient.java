@@ -1,5 +1,8 @@
 package flare.s3;
 
+import flare.s3.op.BucketHandlers;
+import flare.s3.wire.S3Xml;
+import java.util.ArrayList;
 import flare.auth.iam.Login;
 import flare.http.ProxySigns;
 import flare.model.BucketName;
@@ -100,6 +103,21 @@ public final class LocalClient {
         return call(template, "/" + bucket + query)
                 .thenApply(response ->
                         page(response.getAttribute(ListHandlers.LISTING).orElseThrow()));
+    }
+
+    /** Returns the names of the buckets that the login may list. */
+    public CompletionStage<List<String>> listBuckets() {
+        return listBuckets("/", new ArrayList<>());
+    }
+
+    private CompletionStage<List<String>> listBuckets(String target, List<String> names) {
+        return call(template, target).thenCompose(response -> {
+            S3Xml.BucketPage page = response.getAttribute(BucketHandlers.LISTING).orElseThrow();
+            page.buckets().forEach(bucket -> names.add(bucket.name().value()));
+            return page.token()
+                    .map(token -> listBuckets("/?continuation-token=" + PercentCode.encodeQuery(token), names))
+                    .orElseGet(() -> CompletableFuture.completedStage(names));
+        });
     }
 
     /** Opens an object. The caller must run or cancel the returned source. */

@@ -1,5 +1,6 @@
 package flare.s3;
 
+import flare.object.EncryptionDefaults;
 import flare.auth.iam.AuditIdentity;
 import flare.auth.iam.Login;
 import flare.auth.iam.Principal;
@@ -138,7 +139,11 @@ public final class S3Endpoint implements Function<HttpRequest, CompletionStage<H
         minioAdminApi = api;
     }
 
-    public RequestTrace trace() {
+    public EncryptionDefaults encryptionDefaults() {
+return handlers.encryptionDefaults();
+}
+
+ public RequestTrace trace() {
         return telemetry.trace();
     }
 

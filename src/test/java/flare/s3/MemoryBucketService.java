@@ -1,5 +1,7 @@
 package flare.s3;
 
+import flare.model.setting.SettingCondition;
+import flare.model.setting.SettingRef;
 import flare.model.BucketId;
 import flare.model.BucketInfo;
 import flare.model.BucketInfo.Document;
@@ -53,6 +55,19 @@ public final class MemoryBucketService implements BucketService {
     MemoryBucketService(Supplier<List<String>> keys) {
         this.keys = keys;
         add(new BucketName(FIRST), "", Map.of());
+    }
+
+    @Override
+    public CompletionStage<Optional<String>> etag(SettingRef setting) {
+        return CompletableFuture.completedStage(Optional.empty());
+    }
+
+    @Override
+    public BucketService when(Optional<SettingCondition> condition) {
+        if (condition.isPresent()) {
+            throw new UnsupportedOperationException("This fake has no conditional changes");
+        }
+        return this;
     }
 
     @Override

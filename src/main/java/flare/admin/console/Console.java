@@ -1,5 +1,6 @@
 package flare.admin.console;
 
+import flare.admin.MetadataReader;
 import flare.admin.http.LeaderProxy;
 import flare.admin.identity.OwnKeys;
 import flare.admin.json.ErrorBody;
@@ -52,7 +53,7 @@ import org.slf4j.LoggerFactory;
  *   static files              public
  *   …/s3/…    → S3 endpoint   requires a same-origin request and a login
  *   …/admin/… → admin API     also requires flare:Administer
- *   …/login, …/me, …/keys, …/share, …/search, …/zip
+ *   …/login, …/me, …/keys, …/share, …/search, …/zip, …/public-access, …/public-buckets, …/encryption-key
  * </pre>
  *
  * The page holds no secret, only an HttpOnly cookie. Browsers also send that cookie with requests from other pages, so those
@@ -76,6 +77,7 @@ public final class Console {
     public record Server(
             S3Endpoint objects,
             LeaderProxy admin,
+MetadataReader metadata,
             OwnKeys ownKeys,
             Optional<Logins> logins,
             BrowserLogins providers,
@@ -200,7 +202,10 @@ public final class Console {
                 Optional.of(request -> withLogin(
                         request, login -> body(request).thenCompose(body -> shares.handle(request, login, body))));
             case "search" -> Optional.of(request -> withLocalClient(request, SearchRoute::handle));
-            case "zip" -> Optional.of(request -> withLocalClient(request, ZipRoute::handle));
+            case "public-access" -> Optional.of(request -> withLocalClient(request, new PublicAccessRoute(server.metadata())::explain));
+case "public-buckets" -> Optional.of(request -> withLocalClient(request, new PublicAccessRoute(server.metadata())::list));
+case "encryption-key" -> Optional.of(request -> withLocalClient(request, new EncryptionKeyRoute(server.metadata(), server.objects().encryptionDefaults())::handle));
+case "zip" -> Optional.of(request -> withLocalClient(request, ZipRoute::handle));
             default -> Optional.empty();
         };
     }
@@ -315,7 +320,8 @@ public final class Console {
                     "Access denied: a key with a limit or an expiry can only view the server's status and configuration. "
                             + "Log in with a key that has neither");
         }
-        return server.admin().handle(request.http().withUri(uri));
+        // The ETag of a target is a hash that covers its secrets, so it would let a viewer test guesses.
+return server.admin().handle(request.http().withUri(uri)).thenApply(response -> login.principal().mayManageKeys() ? response : response.removeHeader("ETag"));
     }
 
     private CompletionStage<byte[]> body(ConsoleRequest request) {

@@ -1,5 +1,7 @@
 package flare.admin.events;
 
+import flare.metadata.Command;
+import flare.model.setting.SettingCondition;
 import flare.admin.MetadataReader;
 import flare.admin.identity.UserAdministration;
 import flare.admin.json.target.TargetList;
@@ -62,7 +64,7 @@ public final class TargetAdministration {
     }
 
     /** Fails with CONFLICT if a different target has the name. */
-    public CompletionStage<TargetStatus> add(TargetName name, TargetRequest request) {
+    public CompletionStage<TargetStatus> add(TargetName name, TargetRequest request, Optional<SettingCondition> condition) {
         Target requested = UserAdministration.validated(() -> parse(request, "").toTarget(name));
         return reader.read(new ChangeQuery.GetTarget(name)).thenCompose(stored -> {
             // At a lower feature level, the same request has stored a target for all buckets.
@@ -76,34 +78,34 @@ public final class TargetAdministration {
                         "Target '" + name + "' already exists with other options. Change it"
                                 + " with 'flare target update', or add --replace");
             }
-            return store(target, false);
+            return store(target, false, condition);
         });
     }
 
     /** Adds or replaces a target. {@link TargetDefinition#replace} describes what is kept. */
-    public CompletionStage<TargetStatus> replace(TargetName name, TargetRequest request) {
+    public CompletionStage<TargetStatus> replace(TargetName name, TargetRequest request, Optional<SettingCondition> condition) {
         TargetDefinition definition = UserAdministration.validated(() -> parse(request, ""));
         return reader.read(new ChangeQuery.GetTarget(name))
                 .thenApply(stored -> UserAdministration.validated(
                         () -> stored.map(definition::replace).orElseGet(() -> definition.toTarget(name))))
-                .thenCompose(target -> store(target, true));
+                .thenCompose(target -> store(target, true, condition));
     }
 
     /**
      * Changes the parts of a target that the request contains. The whole target is stored again, so that the address
      * from one update cannot be combined with the secret from a concurrent update.
      */
-    public CompletionStage<TargetStatus> update(TargetName name, TargetRequest request) {
+    public CompletionStage<TargetStatus> update(TargetName name, TargetRequest request, Optional<SettingCondition> condition) {
         return get(name)
                 .thenApply(stored -> UserAdministration.validated(
                         () -> parse(request, stored.kind().label()).applyTo(stored)))
-                .thenCompose(target -> store(target, true));
+                .thenCompose(target -> store(target, true, condition));
     }
 
     /** Returns the target as it was before the removal. Fails with IN_USE while a bucket uses the target. */
-    public CompletionStage<TargetStatus> remove(TargetName name) {
+    public CompletionStage<TargetStatus> remove(TargetName name, Optional<SettingCondition> condition) {
         return show(name)
-                .thenCompose(target -> CommitLimit.submitAdmin(reader.metadata(), new ChangeCommand.RemoveTarget(name))
+                .thenCompose(target -> CommitLimit.submitAdmin(reader.metadata(), Command.Conditional.of(condition, new ChangeCommand.RemoveTarget(name)))
                         .thenApply(done -> target));
     }
 
@@ -118,11 +120,11 @@ public final class TargetAdministration {
                         () -> new FlareException(Fault.NO_SUCH_TARGET, "Target '" + name + "' does not exist")));
     }
 
-    private CompletionStage<TargetStatus> store(Target target, boolean replace) {
+    private CompletionStage<TargetStatus> store(Target target, boolean replace, Optional<SettingCondition> condition) {
         Senders.findMissingLibrary(target.kind()).ifPresent(reason -> {
             throw new FlareException(Fault.NOT_IMPLEMENTED, "Cannot use the " + target + ": " + reason);
         });
-        return CommitLimit.submitAdmin(reader.metadata(), new ChangeCommand.SetTarget(target, replace))
+        return CommitLimit.submitAdmin(reader.metadata(), Command.Conditional.of(condition, new ChangeCommand.SetTarget(target, replace)))
                 .thenCompose(done -> show(target.name()));
     }
 

@@ -142,7 +142,7 @@ public final class AdminPort {
                 new RecodeRoutes(api.recode()),
                 new EventRoutes(new EventAdministration(api.reader(), Clock.systemUTC())),
                 new MetadataRoutes(api.metadata(), api.recode(), api.work(), slow),
-                new BucketRoutes(api.buckets(), api.space()),
+                new BucketRoutes(api.buckets(), api.space(), api.reader()),
                 new HistoryRoutes(
                         new HistoryAdministration(api.reader(), Clock.systemUTC(), access::isUsable),
                         new RestoreAdministration(
@@ -150,10 +150,10 @@ public final class AdminPort {
                         slow,
                         blocking(system)),
                 new ObjectRoutes(api.locations(), api.uploads()),
-                new UserRoutes(api.identity()),
-                new PolicyRoutes(api.identity().policies()),
-                new GroupRoutes(api.identity().groups()),
-                new TargetRoutes(new TargetAdministration(api.reader(), api.replication()), blocking(system)),
+                new UserRoutes(api.identity(), api.reader()),
+                new PolicyRoutes(api.identity().policies(), api.reader()),
+                new GroupRoutes(api.identity().groups(), api.reader()),
+                new TargetRoutes(new TargetAdministration(api.reader(), api.replication()), blocking(system), api.reader()),
                 new ApplyRoutes(api.declarations(), slow),
                 new ReplicationRoutes(api.replication(), slow, blocking(system)),
                 new UserImportRoutes(api.userImports(), slow),

@@ -1,5 +1,8 @@
 package flare.admin.http;
 
+import flare.model.setting.SettingCondition;
+import flare.admin.MetadataReader;
+import flare.model.setting.SettingRef;
 import flare.admin.BucketDocuments;
 import flare.admin.SpaceAdministration;
 import flare.admin.json.BucketQuota;
@@ -16,14 +19,15 @@ import org.apache.pekko.http.javadsl.model.HttpEntities;
 import org.apache.pekko.http.javadsl.server.Route;
 
 /** Buckets: their S3 configuration documents, their quotas and the space that they use. */
-final class BucketRoutes extends AdminRoutes {
+final class BucketRoutes extends ConditionalRoutes {
     private static final long DEFAULT_PAGE_SIZE = 1_000;
     private static final long MAX_PAGE_SIZE = 10_000;
 
     private final BucketDocuments documents;
     private final SpaceAdministration space;
 
-    BucketRoutes(BucketDocuments documents, SpaceAdministration space) {
+    BucketRoutes(BucketDocuments documents, SpaceAdministration space, MetadataReader reader) {
+        super(reader);
         this.documents = documents;
         this.space = space;
     }
@@ -33,9 +37,7 @@ final class BucketRoutes extends AdminRoutes {
         return concat(
                 at("/admin/buckets/settings", () -> withBody(this::settings)),
                 at("/admin/buckets/changes", () -> get(() -> withQuery(this::changes))),
-                postJson(
-                        "/admin/buckets/quota",
-                        query -> setQuota(query.allowOnly("bucket", "max-bytes", "max-objects"))),
+                at("/admin/buckets/quota", () -> withQuery(this::quota)),
                 getJson("/admin/space", query -> listSpace(query.allowOnly("after", "limit"))));
     }
 
@@ -56,18 +58,30 @@ final class BucketRoutes extends AdminRoutes {
                 page -> complete(HttpEntities.create(ContentTypes.APPLICATION_JSON, page)));
     }
 
+    private Route quota(QueryParameters query) {
+        return concat(
+                getOrHead(() -> getWithEtag(quotaOf(query), () -> json(space.usage(bucket(query.allowOnly("bucket")))))),
+                post(() -> conditionally(
+                        quotaOf(query),
+                        condition -> setQuota(query.allowOnly("bucket", "max-bytes", "max-objects"), condition))));
+    }
+
+    private static SettingRef quotaOf(QueryParameters query) {
+        return new SettingRef(SettingRef.Kind.QUOTA, bucket(query).value());
+    }
+
     /** Changes the limits that the request specifies, or removes the quota if it specifies none. */
-    private CompletionStage<BucketQuota> setQuota(QueryParameters query) {
+    private CompletionStage<BucketQuota> setQuota(QueryParameters query, Optional<SettingCondition> condition) {
         BucketName bucket = bucket(query);
         if (query.get("max-bytes").isEmpty() && query.get("max-objects").isEmpty()) {
-            return space.setQuota(bucket, Quota.NONE);
+            return space.setQuota(bucket, Quota.NONE, condition);
         }
         return space.quota(bucket)
                 .thenCompose(old -> space.setQuota(
                         bucket,
                         new Quota(
                                 limit(query, "max-bytes", old.maxBytes()),
-                                limit(query, "max-objects", old.maxObjects()))));
+                                limit(query, "max-objects", old.maxObjects())), condition));
     }
 
     private static Optional<Long> limit(QueryParameters query, String name, Optional<Long> current) {

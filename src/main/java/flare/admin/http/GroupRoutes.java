@@ -1,5 +1,7 @@
 package flare.admin.http;
 
+import flare.admin.MetadataReader;
+import flare.model.setting.SettingRef;
 import flare.admin.identity.GroupAdministration;
 import flare.admin.identity.UserAdministration;
 import flare.model.user.GroupName;
@@ -8,10 +10,11 @@ import flare.model.user.UserName;
 import org.apache.pekko.http.javadsl.server.Route;
 
 /** Groups with their members and policies. */
-final class GroupRoutes extends AdminRoutes {
+final class GroupRoutes extends ConditionalRoutes {
     private final GroupAdministration groups;
 
-    GroupRoutes(GroupAdministration groups) {
+    GroupRoutes(GroupAdministration groups, MetadataReader reader) {
+        super(reader);
         this.groups = groups;
     }
 
@@ -25,11 +28,10 @@ final class GroupRoutes extends AdminRoutes {
     }
 
     private Route group(GroupName group) {
-        return concat(
-                pathEnd(() -> concat(
-                        getOrHead(() -> json(groups.show(group))),
-                        put(() -> json(groups.add(group))),
-                        delete(() -> json(groups.remove(group))))),
+        SettingRef setting = new SettingRef(SettingRef.Kind.GROUP, group.value());
+return concat(pathEnd(() -> concat(getWithEtag(setting,() -> json(groups.show(group))),
+                        put(() -> conditionally(setting, condition -> groups.add(group, condition))),
+                        delete(() -> conditionally(setting, condition -> groups.remove(group, condition))))),
                 under("/members", () -> segment(name -> pathEnd(() -> member(group, UserRoutes.userName(name))))),
                 under("/policies", () -> segment(name -> pathEnd(() -> policy(group, UserRoutes.policyName(name))))));
     }

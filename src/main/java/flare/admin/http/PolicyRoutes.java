@@ -1,14 +1,17 @@
 package flare.admin.http;
 
+import flare.admin.MetadataReader;
+import flare.model.setting.SettingRef;
 import flare.admin.identity.PolicyAdministration;
 import flare.model.user.PolicyName;
 import org.apache.pekko.http.javadsl.server.Route;
 
 /** Named and built-in policies. */
-final class PolicyRoutes extends AdminRoutes {
+final class PolicyRoutes extends ConditionalRoutes {
     private final PolicyAdministration policies;
 
-    PolicyRoutes(PolicyAdministration policies) {
+    PolicyRoutes(PolicyAdministration policies, MetadataReader reader) {
+        super(reader);
         this.policies = policies;
     }
 
@@ -22,9 +25,9 @@ final class PolicyRoutes extends AdminRoutes {
     }
 
     private Route policy(PolicyName name) {
-        return concat(
-                getOrHead(() -> json(policies.show(name))),
-                put(() -> withBody(body -> json(policies.put(name, body.bytes())))),
-                delete(() -> json(policies.remove(name))));
+        SettingRef setting = new SettingRef(SettingRef.Kind.POLICY, name.value());
+return concat(getWithEtag(setting, () -> json(policies.show(name))),
+                put(() -> withBody(body -> conditionally(setting, condition -> policies.put(name, body.bytes(), condition)))),
+                delete(() -> conditionally(setting, condition -> policies.remove(name, condition))));
     }
 }

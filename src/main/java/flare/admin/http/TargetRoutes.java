@@ -1,5 +1,10 @@
 package flare.admin.http;
 
+import java.util.function.BiFunction;
+import java.util.Optional;
+import flare.model.setting.SettingCondition;
+import flare.admin.MetadataReader;
+import flare.model.setting.SettingRef;
 import flare.admin.events.TargetAdministration;
 import flare.admin.json.target.TargetRequest;
 import flare.model.target.TargetName;
@@ -9,11 +14,12 @@ import java.util.function.Function;
 import org.apache.pekko.http.javadsl.server.Route;
 
 /** Notification and replication targets. */
-final class TargetRoutes extends AdminRoutes {
+final class TargetRoutes extends ConditionalRoutes {
     private final TargetAdministration targets;
     private final Executor blocking;
 
-    TargetRoutes(TargetAdministration targets, Executor blocking) {
+    TargetRoutes(TargetAdministration targets, Executor blocking, MetadataReader reader) {
+        super(reader);
         this.targets = targets;
         this.blocking = blocking;
     }
@@ -28,17 +34,16 @@ final class TargetRoutes extends AdminRoutes {
     }
 
     private Route target(TargetName name) {
-        return concat(
-                pathEnd(() -> concat(
-                        getOrHead(() -> json(targets.show(name))),
-                        post(() -> withRequest(request -> targets.add(name, request))),
-                        put(() -> withRequest(request -> targets.replace(name, request))),
-                        patch(() -> withRequest(request -> targets.update(name, request))),
-                        delete(() -> json(targets.remove(name))))),
+        SettingRef setting = new SettingRef(SettingRef.Kind.TARGET, name.value());
+return concat(pathEnd(() -> concat(getWithEtag(setting,() -> json(targets.show(name))),
+                        post(() -> withRequest(setting, (request, condition) -> targets.add(name, request, condition))),
+                        put(() -> withRequest(setting, (request, condition) -> targets.replace(name, request, condition))),
+                        patch(() -> withRequest(setting, (request, condition) -> targets.update(name, request, condition))),
+                        delete(() -> conditionally(setting, condition -> targets.remove(name, condition))))),
                 postJson("/test", () -> targets.test(name, blocking)));
     }
 
-    private Route withRequest(Function<TargetRequest, CompletionStage<?>> service) {
-        return withBody(body -> json(service.apply(body.parse(TargetRequest.class))));
+    private Route withRequest(SettingRef setting, BiFunction<TargetRequest, Optional<SettingCondition>, CompletionStage<?>> service) {
+        return withBody(body -> conditionally(setting, condition -> service.apply(body.parse(TargetRequest.class), condition)));
     }
 }

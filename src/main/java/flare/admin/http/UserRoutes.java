@@ -1,5 +1,7 @@
 package flare.admin.http;
 
+import flare.admin.MetadataReader;
+import flare.model.setting.SettingRef;
 import flare.admin.identity.AccessExplainer;
 import flare.admin.identity.AccessKeyAdministration;
 import flare.admin.identity.IdentityAdministration;
@@ -30,12 +32,13 @@ import org.apache.pekko.http.javadsl.server.Route;
  * <p>A web page cannot forge these requests. A browser sends a CORS preflight before a cross-origin PUT or DELETE, and
  * every POST requires a JSON content type, which also causes a preflight.
  */
-final class UserRoutes extends AdminRoutes {
+final class UserRoutes extends ConditionalRoutes {
     private final UserAdministration users;
     private final AccessKeyAdministration keys;
     private final AccessExplainer explainer;
 
-    UserRoutes(IdentityAdministration identity) {
+    UserRoutes(IdentityAdministration identity, MetadataReader reader) {
+        super(reader);
         this.users = identity.users();
         this.keys = identity.keys();
         this.explainer = identity.explainer();
@@ -70,10 +73,10 @@ final class UserRoutes extends AdminRoutes {
     }
 
     private Route profile(UserName user, AdminBody body) {
-        return concat(
-                getOrHead(() -> json(users.show(user))),
+        SettingRef setting = new SettingRef(SettingRef.Kind.USER, user.value());
+return concat(getWithEtag(setting, () -> json(users.show(user))),
                 put(() -> issued(users.add(user, body.parse(NewUser.class)))),
-                delete(() -> json(users.remove(user))));
+                delete(() -> conditionally(setting, condition -> users.remove(user, condition))));
     }
 
     private Route issued(CompletionStage<IssuedKey> result) {
@@ -112,10 +115,10 @@ final class UserRoutes extends AdminRoutes {
 
     /** A PUT without a body stores a copy of the built-in policy of that name. */
     private Route policy(UserName user, PolicyName policy, AdminBody body) {
-        return concat(
-                getOrHead(() -> onSuccess(users.policy(user, policy), this::storedJson)),
-                put(() -> json(users.setPolicy(user, policy, body.bytes()))),
-                delete(() -> json(users.removePolicy(user, policy))));
+        SettingRef setting = new SettingRef(SettingRef.Kind.USER_POLICY, user.value(), policy.value());
+return concat(getWithEtag(setting, () -> onSuccess(users.policy(user, policy), this::storedJson)),
+                put(() -> conditionally(setting, condition -> users.setPolicy(user, policy, body.bytes(), condition))),
+                delete(() -> conditionally(setting, condition -> users.removePolicy(user, policy, condition))));
     }
 
     private Route storedJson(byte[] document) {

@@ -1,5 +1,7 @@
 package flare.admin.identity;
 
+import java.util.Optional;
+import flare.model.setting.SettingCondition;
 import flare.admin.json.user.GroupList;
 import flare.admin.json.user.GroupStatus;
 import flare.auth.iam.PolicyService;
@@ -39,13 +41,13 @@ public final class GroupAdministration {
                                 group, members.stream().map(UserName::value).toList()));
     }
 
-    public CompletionStage<GroupStatus> add(GroupName name) {
-        return policies.putGroup(name, Change.none()).thenCompose(done -> show(name));
+    public CompletionStage<GroupStatus> add(GroupName name, Optional<SettingCondition> condition) {
+        return policies.when(condition).putGroup(name, Change.none()).thenCompose(done -> show(name));
     }
 
     /** Returns the group as it was before the removal. Fails with IN_USE while the group has members. */
-    public CompletionStage<GroupStatus> remove(GroupName name) {
-        return show(name).thenCompose(group -> policies.removeGroup(name).thenApply(done -> group));
+    public CompletionStage<GroupStatus> remove(GroupName name, Optional<SettingCondition> condition) {
+        return show(name).thenCompose(group -> policies.when(condition).removeGroup(name).thenApply(done -> group));
     }
 
     public CompletionStage<GroupStatus> addMember(GroupName name, UserName user) {

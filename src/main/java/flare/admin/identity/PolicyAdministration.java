@@ -2,6 +2,7 @@ package flare.admin.identity;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import flare.model.setting.SettingCondition;
 import flare.admin.json.user.PolicyList;
 import flare.admin.json.user.PolicyStatus;
 import flare.auth.iam.PolicyService;
@@ -82,21 +83,21 @@ public final class PolicyAdministration {
     }
 
     /** Creates or replaces a policy. The change applies at once to every user who has the policy. */
-    public CompletionStage<PolicyStatus> put(PolicyName name, byte[] json) {
+    public CompletionStage<PolicyStatus> put(PolicyName name, byte[] json, Optional<SettingCondition> condition) {
         requireNotBuiltin(name, "replaced. Choose another name");
         if (json.length == 0) {
             throw new FlareException(Fault.INVALID_ARGUMENT, "Policy '" + name + "' is empty. Provide its JSON");
         }
         UserPolicies.Checked checked = UserPolicies.validate(name, json);
-        return policies.putPolicy(name, checked.document())
+        return policies.when(condition).putPolicy(name, checked.document())
                 .thenCompose(done -> show(name))
                 .thenApply(policy -> policy.withWarnings(checked.warnings()));
     }
 
     /** Returns the policy as it was before the removal. Fails with IN_USE while a user or a group has the policy. */
-    public CompletionStage<PolicyStatus> remove(PolicyName name) {
+    public CompletionStage<PolicyStatus> remove(PolicyName name, Optional<SettingCondition> condition) {
         requireNotBuiltin(name, "removed. Detach it from its users and groups instead");
-        return show(name).thenCompose(policy -> policies.removePolicy(name).thenApply(done -> policy));
+        return show(name).thenCompose(policy -> policies.when(condition).removePolicy(name).thenApply(done -> policy));
     }
 
     private static void requireNotBuiltin(PolicyName name, String ending) {

@@ -1,5 +1,6 @@
 package flare.admin.identity;
 
+import flare.model.setting.SettingCondition;
 import flare.admin.json.user.IssuedKey;
 import flare.admin.json.user.NewUser;
 import flare.admin.json.user.Trust;
@@ -100,8 +101,8 @@ public final class UserAdministration {
     }
 
     /** Returns the user as it was before the removal. */
-    public CompletionStage<UserStatus> remove(UserName name) {
-        return user(name).thenCompose(user -> users.remove(user.id()).thenApply(done -> status(user)));
+    public CompletionStage<UserStatus> remove(UserName name, Optional<SettingCondition> condition) {
+        return user(name).thenCompose(user -> users.remove(user.id(), condition).thenApply(done -> status(user)));
     }
 
     public CompletionStage<UserStatus> enable(UserName name, boolean enabled) {
@@ -177,14 +178,14 @@ public final class UserAdministration {
     }
 
     /** Stores an inline policy. If {@code json} is empty, stores a copy of the built-in policy named {@code policy}. */
-    public CompletionStage<UserStatus> setPolicy(UserName name, PolicyName policy, byte[] json) {
+    public CompletionStage<UserStatus> setPolicy(UserName name, PolicyName policy, byte[] json, Optional<SettingCondition> condition) {
         UserPolicies.Checked checked = UserPolicies.validate(policy, json);
-        return update(name, user -> users.setPolicy(user.id(), policy, Optional.of(checked.document())))
+        return update(name, user -> users.setPolicy(user.id(), policy, Optional.of(checked.document()), condition))
                 .thenApply(user -> user.withWarnings(checked.warnings()));
     }
 
-    public CompletionStage<UserStatus> removePolicy(UserName name, PolicyName policy) {
-        return update(name, user -> users.setPolicy(user.id(), policy, Optional.empty()));
+    public CompletionStage<UserStatus> removePolicy(UserName name, PolicyName policy, Optional<SettingCondition> condition) {
+ return update(name, user -> users.setPolicy(user.id(), policy, Optional.empty(), condition));
     }
 
     CompletionStage<UserStatus> update(UserName name, Function<UserInfo, CompletionStage<Void>> change) {

@@ -1,5 +1,6 @@
 package flare.admin.minio;
 
+import java.util.Optional;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import flare.config.InvalidSettingException;
 import flare.config.MinioBehavior;
@@ -74,7 +75,7 @@ record ConfigCalls(MinioAdminApi.Backend backend, MinioBehavior minio) {
                         all.targets().stream()
                                 .filter(target -> target.arns().contains(line.targetArn()))
                                 .toList(),
-                        target -> backend.targets().remove(new TargetName(target.name()))));
+                        target -> backend.targets().remove(new TargetName(target.name()), Optional.empty())));
     }
 
     /** Acknowledges a restart without one, because every change through this API applies immediately. */

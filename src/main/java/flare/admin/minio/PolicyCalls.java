@@ -11,6 +11,7 @@ import flare.model.Fault;
 import flare.model.FlareException;
 import flare.model.user.NamedPolicy;
 import flare.model.user.PolicyName;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
@@ -47,7 +48,7 @@ final class PolicyCalls {
                     // Keep the mark of an import, so that the next import still recognizes the policy.
                     SentPolicy.Translated translated =
                             sent.toStored(NamedPolicy.MAX_BYTES, old.flatMap(ImportedNames::mark));
-                    return administration.put(name, translated.document()).thenApply(stored -> {
+                    return administration.put(name, translated.document(), Optional.empty()).thenApply(stored -> {
                         // MinIO's clients cannot show warnings.
                         translated.warnings().forEach(warning -> LOG.warn("Policy '{}': {}", name, warning));
                         return AdminResponses.OK;

@@ -11,6 +11,7 @@ import flare.model.user.KeyMode;
 import flare.model.user.KeyOptions;
 import flare.model.user.UserInfo;
 import flare.model.user.UserName;
+import java.util.Optional;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -77,7 +78,7 @@ final class UserCalls {
     CompletionStage<HttpResponse> remove(AdminRequest request) {
         UserName name = directory.userName(request.requireParameter(NAME));
         requireOtherUser(request, name, "remove");
-        return administration.remove(name).thenApply(done -> AdminResponses.OK);
+        return administration.remove(name, Optional.empty()).thenApply(done -> AdminResponses.OK);
     }
 
     CompletionStage<HttpResponse> setStatus(AdminRequest request) {

@@ -1,5 +1,7 @@
 package flare.auth.iam;
 
+import flare.metadata.Command;
+import flare.model.setting.SettingCondition;
 import flare.metadata.IdentityCommand;
 import flare.metadata.Query;
 import flare.model.BucketInfo.Document;
@@ -29,20 +31,27 @@ public final class PolicyService {
 
     private final IdentityStore store;
     private final UserService users;
+ private final Optional<SettingCondition> condition;
 
-    PolicyService(IdentityStore store, UserService users) {
+    PolicyService(IdentityStore store, UserService users, Optional<SettingCondition> condition) {
         this.store = store;
         this.users = users;
+        this.condition = condition;
+    }
+
+    /** Returns a view whose changes of policies and groups fail with PRECONDITION_FAILED unless the condition holds. */
+    public PolicyService when(Optional<SettingCondition> required) {
+        return new PolicyService(store, users, required);
     }
 
     /** Creates or replaces a policy. Fails with LIMIT_EXCEEDED, or with INVALID_ARGUMENT for a built-in name. */
     public CompletionStage<Void> putPolicy(PolicyName name, byte[] document) {
-        return store.submit(new IdentityCommand.PutPolicy(name, new Document(document)));
+        return submit(new IdentityCommand.PutPolicy(name, new Document(document)));
     }
 
     /** Fails with NO_SUCH_POLICY, or with IN_USE if the policy is attached to a user or group. */
     public CompletionStage<Void> removePolicy(PolicyName name) {
-        return store.submit(new IdentityCommand.RemovePolicy(name));
+        return submit(new IdentityCommand.RemovePolicy(name));
     }
 
     /** Returns a stored policy. Built-in policies are not stored. */
@@ -62,12 +71,12 @@ public final class PolicyService {
 
     /** Creates the group if necessary, and changes its policies. Fails with NO_SUCH_POLICY or LIMIT_EXCEEDED. */
     public CompletionStage<Void> putGroup(GroupName name, Change<PolicyName> policies) {
-        return store.submit(new IdentityCommand.ChangeGroup(name, policies, true));
+        return submit(new IdentityCommand.ChangeGroup(name, policies, true));
     }
 
     /** Works like {@link #putGroup}, but fails with NO_SUCH_GROUP if the group does not exist. */
     public CompletionStage<Void> changeGroup(GroupName name, Change<PolicyName> policies) {
-        return store.submit(new IdentityCommand.ChangeGroup(name, policies, false));
+        return submit(new IdentityCommand.ChangeGroup(name, policies, false));
     }
 
     /** MinIO denies every request of a disabled group's members, so disabling attaches a policy that does the same. */
@@ -84,7 +93,7 @@ public final class PolicyService {
 
     /** Fails with NO_SUCH_GROUP, or with IN_USE if the group has members. */
     public CompletionStage<Void> removeGroup(GroupName name) {
-        return store.submit(new IdentityCommand.RemoveGroup(name));
+        return submit(new IdentityCommand.RemoveGroup(name));
     }
 
     public CompletionStage<Optional<GroupInfo>> findGroup(GroupName name) {
@@ -114,5 +123,9 @@ public final class PolicyService {
         return policies.remove().isEmpty() && groups.remove().isEmpty()
                 ? store.submit(change)
                 : users.revoke(user, change);
+    }
+
+    private CompletionStage<Void> submit(IdentityCommand command) {
+        return store.submit(Command.Conditional.of(condition, command));
     }
 }

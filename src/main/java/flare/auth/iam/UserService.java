@@ -1,5 +1,6 @@
 package flare.auth.iam;
 
+import flare.model.setting.SettingCondition;
 import flare.metadata.Command;
 import flare.metadata.IdentityCommand;
 import flare.metadata.Metadata;
@@ -168,10 +169,14 @@ public final class UserService {
 
     /** Removes a user with all keys and policies. The user's buckets and objects remain and keep their owner id. */
     public CompletionStage<Void> remove(CanonicalId user) {
+ return remove(user, Optional.empty());
+}
+
+ public CompletionStage<Void> remove(CanonicalId user, Optional<SettingCondition> condition) {
         return find(user)
                 .thenCompose(
                         found -> found.map(new BucketPrincipals(store)::bindTo).orElseGet(CompletableFuture::allOf))
-                .thenCompose(bound -> revoke(user, new Command.RemoveUser(user)));
+                .thenCompose(bound -> revoke(user, new Command.RemoveUser(user), condition));
     }
 
     /** Enables or disables a user. All keys of a disabled user are rejected, and its sessions never work again. */
@@ -207,7 +212,11 @@ public final class UserService {
      * exist.
      */
     public CompletionStage<Void> setPolicy(CanonicalId user, PolicyName name, Optional<byte[]> document) {
-        return store.submit(new Command.SetUserPolicy(user, name, document.map(Document::new)));
+        return setPolicy(user, name, document, Optional.empty());
+}
+
+ public CompletionStage<Void> setPolicy(CanonicalId user, PolicyName name, Optional<byte[]> document, Optional<SettingCondition> condition) {
+return store.submit(Command.Conditional.of(condition, new Command.SetUserPolicy(user, name, document.map(Document::new))));
     }
 
     /** Works like {@link #create}, and also attaches {@link PolicyName#OWN_KEYS} if the feature level allows it. */
@@ -317,8 +326,12 @@ public final class UserService {
 
     /** Records and submits a revocation, so that no login with an earlier token can undo it. */
     CompletionStage<Void> revoke(CanonicalId id, Command<Command.Done> command) {
+return revoke(id, command, Optional.empty());
+}
+
+ private CompletionStage<Void> revoke(CanonicalId id, Command<Command.Done> command, Optional<SettingCondition> condition) {
         Function<UserService, CompletionStage<Void>> step =
-                users -> users.revocations.record(id, command).thenCompose(recorded -> users.store.submit(command));
+                users -> users.revocations.record(id, command).thenCompose(recorded -> users.store.submit(Command.Conditional.of(condition, command)));
         return find(id).thenCompose(found -> found.flatMap(user -> RevocationRecords.lockPurpose(user, command)
                         .map(purpose -> withAccountLock(RevocationRecords.account(user), purpose, step)))
                 .orElseGet(() -> step.apply(this)));
@@ -352,7 +365,7 @@ public final class UserService {
     }
 
     public PolicyService policies() {
-        return new PolicyService(store, this);
+        return new PolicyService(store, this, Optional.empty());
     }
 
     private static SessionSecret newSessionSecret() {

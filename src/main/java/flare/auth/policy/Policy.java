@@ -150,6 +150,10 @@ public final class Policy {
         return statements.stream().anyMatch(Policy::isPublic);
     }
 
+    List<Statement> publicStatements() {
+        return statements.stream().filter(Policy::isPublic).toList();
+    }
+
     private static boolean isPublic(Statement statement) {
         return statement.allows()
                 && statement.principals().isPresent()

@@ -1,5 +1,7 @@
 package flare.object.service;
 
+import flare.model.setting.SettingCondition;
+import flare.model.setting.SettingRef;
 import flare.metadata.ChangeCommand;
 import flare.metadata.ChangeQuery;
 import flare.metadata.Command;
@@ -48,14 +50,34 @@ public final class MetadataBucketService implements BucketService {
 
     private final ObjectEnvironment environment;
     private final Buckets buckets;
-    private final RulesCache<LifecycleRules> lifecycles =
-            new RulesCache<>(known -> known.rules().size());
+    private final RulesCache<LifecycleRules> lifecycles;
     private final ReplicationStatuses statuses;
+ private final Optional<SettingCondition> condition;
 
     public MetadataBucketService(ObjectEnvironment environment) {
         this.environment = environment;
         this.statuses = new ReplicationStatuses(environment.metadata());
         this.buckets = new Buckets(environment.metadata());
+        this.lifecycles = new RulesCache<>(known -> known.rules().size());
+        this.condition = Optional.empty();
+    }
+
+    private MetadataBucketService(MetadataBucketService service, Optional<SettingCondition> condition) {
+        this.environment = service.environment;
+        this.statuses = service.statuses;
+        this.buckets = service.buckets;
+        this.lifecycles = service.lifecycles;
+        this.condition = condition;
+    }
+
+    @Override
+    public BucketService when(Optional<SettingCondition> required) {
+        return new MetadataBucketService(this, required);
+    }
+
+    @Override
+    public CompletionStage<Optional<String>> etag(SettingRef setting) {
+        return Failures.converting(environment.metadata().read(new Query.GetSettingEtag(setting)));
     }
 
     @Override
@@ -214,7 +236,7 @@ public final class MetadataBucketService implements BucketService {
     }
 
     private CompletionStage<Void> done(Command<Command.Done> command) {
-        return submit(command).thenAccept(done -> {});
+        return submit(Command.Conditional.of(condition, command)).thenAccept(done -> {});
     }
 
     private <T> CompletionStage<T> submit(Command<T> command) {

@@ -75,7 +75,7 @@ public final class AccessHandlers {
         return bodies.read(request)
                 .thenCompose(json -> buckets.withBucket(name, bucket -> {
                     if (MinioDocuments.removesPolicy(json, minio)) {
-                        return buckets.deleteDocument(BucketRef.of(bucket), DocumentKind.POLICY);
+                        return buckets.deleteDocument(name.in(bucket), DocumentKind.POLICY);
                     }
                     Policy policy = Policy.ofNewBucketPolicy(json, bucket.name());
                     if (policy.isPublic()
@@ -88,7 +88,7 @@ public final class AccessHandlers {
                                         + name);
                     }
                     return grantees.requireExisting(policy, storedPolicy(bucket))
-                            .thenCompose(known -> buckets.setDocument(bucket, DocumentKind.POLICY, json, 204));
+                            .thenCompose(known -> buckets.setDocument(name.in(bucket), DocumentKind.POLICY, json, 204));
                 }));
     }
 
@@ -132,7 +132,7 @@ public final class AccessHandlers {
             Ownership ownership = parseOwnership(document);
             return buckets.withBucket(name, bucket -> {
                 requireNoGrants(BucketAccess.of(bucket, EnumSet.of(DocumentKind.ACL)), ownership);
-                return buckets.setDocument(bucket, DocumentKind.OWNERSHIP_CONTROLS, bytes(ownership.label()), 200);
+                return buckets.setDocument(name.in(bucket), DocumentKind.OWNERSHIP_CONTROLS, bytes(ownership.label()), 200);
             });
         });
     }
@@ -182,8 +182,7 @@ public final class AccessHandlers {
     public CompletionStage<HttpResponse> putPublicAccess(BucketRef name, AuthorizedRequest request) {
         return bodies.read(request).thenCompose(document -> {
             byte[] text = bytes(parsePublicAccess(document).text());
-            return buckets.withBucket(
-                    name, bucket -> buckets.setDocument(bucket, DocumentKind.PUBLIC_ACCESS_BLOCK, text, 200));
+            return buckets.setDocument(name, DocumentKind.PUBLIC_ACCESS_BLOCK, text, 200);
         });
     }
 
@@ -215,7 +214,7 @@ public final class AccessHandlers {
             BucketAccess access = BucketAccess.of(bucket, NewObjectAcl.ACL_SETTINGS);
             return requestedAcl(request, access.owner()).thenCompose(acl -> {
                 requireAllowed(access, acl);
-                return buckets.setDocument(bucket, DocumentKind.ACL, bytes(acl.text()), 200);
+                return buckets.setDocument(name.in(bucket), DocumentKind.ACL, bytes(acl.text()), 200);
             });
         });
     }

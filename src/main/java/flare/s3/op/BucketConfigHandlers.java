@@ -82,7 +82,7 @@ public final class BucketConfigHandlers {
         return buckets.withBucket(
                 name,
                 bucket -> bucket.document(DocumentKind.WEBSITE).isPresent()
-                        ? buckets.deleteDocument(BucketRef.of(bucket), DocumentKind.WEBSITE)
+                        ? buckets.deleteDocument(name.in(bucket), DocumentKind.WEBSITE)
                         : CompletableFuture.completedFuture(Responses.empty(204)));
     }
 
@@ -128,6 +128,6 @@ public final class BucketConfigHandlers {
         return bodies.read(request)
                 .thenApply(normalize)
                 .thenCompose(stored ->
-                        buckets.withBucket(bucket, found -> buckets.setDocument(found, kind, stored, status)));
+                        buckets.setDocument(bucket, kind, stored, status));
     }
 }

@@ -1,5 +1,6 @@
 package flare.s3.op;
 
+import org.apache.pekko.http.javadsl.model.AttributeKey;
 import flare.auth.policy.AccessRequest;
 import flare.config.MinioBehavior;
 import flare.config.Settings;
@@ -40,7 +41,10 @@ import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 /** Handlers that list, create and delete buckets and configure versioning. */
 public final class BucketHandlers {
 
-    private static final int MAX_BUCKETS = 10_000;
+    /** The listed buckets, for callers in this process. */
+ public static final AttributeKey<S3Xml.BucketPage> LISTING = AttributeKey.create("buckets", S3Xml.BucketPage.class);
+
+private static final int MAX_BUCKETS = 10_000;
     /** The only region in which S3 returns 200 if the owner creates an existing bucket again. */
     private static final String LEGACY_REGION = "us-east-1";
 
@@ -99,12 +103,12 @@ public final class BucketHandlers {
         return withBucket(name, response.andThen(CompletableFuture::completedFuture));
     }
 
-    CompletionStage<HttpResponse> setDocument(BucketInfo bucket, DocumentKind kind, byte[] document, int status) {
-        return buckets.setDocument(bucket.id(), kind, Optional.of(document)).thenApply(done -> Responses.empty(status));
+    CompletionStage<HttpResponse> setDocument(BucketRef name, DocumentKind kind, byte[] document, int status) {
+return withBucket(name, bucket -> buckets.when(name.condition()).setDocument(bucket.id(), kind, Optional.of(document))).thenApply(done -> Responses.empty(status));
     }
 
     public CompletionStage<HttpResponse> deleteDocument(BucketRef name, DocumentKind kind) {
-        return withBucket(name, bucket -> buckets.setDocument(bucket.id(), kind, Optional.empty()))
+        return withBucket(name, bucket -> buckets.when(name.condition()).setDocument(bucket.id(), kind, Optional.empty()))
                 .thenApply(done -> Responses.empty(204));
     }
 
@@ -134,7 +138,7 @@ public final class BucketHandlers {
         return visible.list(buckets, prefix, after, limit).thenApply(page -> {
             Optional<String> token = page.next().map(next -> ContinuationToken.encodeText(next, scope));
             S3Xml.BucketPage listed = new S3Xml.BucketPage(page.buckets(), region, prefix, token);
-            return Responses.xml(200, S3Xml.buckets(caller, listed));
+            return Responses.xml(200, S3Xml.buckets(caller, listed)).addAttribute(LISTING, listed);
         });
     }
 
@@ -268,7 +272,7 @@ public final class BucketHandlers {
     public CompletionStage<HttpResponse> setVersioning(BucketRef name, AuthorizedRequest request) {
         return bodies.read(request).thenCompose(document -> {
             boolean enabled = parseVersioning(document) == BucketInfo.Versioning.ENABLED;
-            return withBucket(name, bucket -> buckets.setVersioning(bucket.id(), enabled))
+            return withBucket(name, bucket -> buckets.when(name.condition()).setVersioning(bucket.id(), enabled))
                     .exceptionallyCompose(failure -> CompletableFuture.failedFuture(withS3Message(failure)))
                     .thenApply(done -> Responses.empty(200));
         });

@@ -69,13 +69,13 @@ public final class FeedHandlers {
                 name,
                 bucket -> bodies.read(request)
                         .thenCompose(body -> feed.setRetention(
-                                bucket, Optional.of(parse(body).duration())))
+                                bucket, Optional.of(parse(body).duration()), name.condition()))
                         .thenApply(done -> Responses.empty(200)));
     }
 
     public CompletionStage<HttpResponse> deleteConfig(BucketRef name) {
         return buckets.withBucket(
-                name, bucket -> feed.setRetention(bucket, Optional.empty()).thenApply(done -> Responses.empty(204)));
+                name, bucket -> feed.setRetention(bucket, Optional.empty(), name.condition()).thenApply(done -> Responses.empty(204)));
     }
 
     static FeedRetention parse(byte[] document) {

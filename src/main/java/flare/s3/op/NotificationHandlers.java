@@ -31,16 +31,16 @@ public final class NotificationHandlers {
 
     public CompletionStage<HttpResponse> put(BucketRef name, AuthorizedRequest request) {
         return bodies.read(request)
-                .thenCompose(document -> buckets.withBucket(name, bucket -> store(bucket, document)))
+                .thenCompose(document -> buckets.withBucket(name, bucket -> store(name, bucket, document)))
                 .thenApply(done -> Responses.empty(200));
     }
 
-    private CompletionStage<Void> store(BucketInfo bucket, byte[] document) {
+    private CompletionStage<Void> store(BucketRef name, BucketInfo bucket, byte[] document) {
         return service.notificationTargets(bucket).thenCompose(targets -> {
             NotificationRules rules = NotificationXml.parse(document, targets);
             return rules.rules().isEmpty()
-                    ? service.removeRules(bucket.id(), Purpose.NOTIFICATION)
-                    : service.setRules(bucket.id(), Purpose.NOTIFICATION, rules.encode(), rules.destinations());
+                    ? service.when(name.condition()).removeRules(bucket.id(), Purpose.NOTIFICATION)
+                    : service.when(name.condition()).setRules(bucket.id(), Purpose.NOTIFICATION, rules.encode(), rules.destinations());
         });
     }
 }

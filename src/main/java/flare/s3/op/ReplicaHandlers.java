@@ -81,8 +81,7 @@ public final class ReplicaHandlers {
     public CompletionStage<HttpResponse> setMark(BucketRef name, AuthorizedRequest request) {
         return bodies.read(request)
                 .thenApply(ReplicaHandlers::normalizeMark)
-                .thenCompose(mark -> buckets.withBucket(
-                        name, bucket -> buckets.setDocument(bucket, DocumentKind.IMPORT, mark, 200)));
+                .thenCompose(mark -> buckets.setDocument(name, DocumentKind.IMPORT, mark, 200));
     }
 
     /** Writes nothing if the bucket has no mark, so that the request succeeds at every feature level. */

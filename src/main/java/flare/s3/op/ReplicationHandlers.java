@@ -45,23 +45,23 @@ public final class ReplicationHandlers {
     public CompletionStage<HttpResponse> put(BucketRef name, AuthorizedRequest request) {
         return bodies.read(request).thenCompose(document -> {
             ReplicationRules rules = ReplicationRules.parseNew(document);
-            return buckets.withBucket(name, bucket -> store(bucket, rules, new Document(document)))
+            return buckets.withBucket(name, bucket -> store(name, bucket, rules, new Document(document)))
                     .thenApply(done -> Responses.empty(200));
         });
     }
 
-    private CompletionStage<Void> store(BucketInfo bucket, ReplicationRules rules, Document document) {
+    private CompletionStage<Void> store(BucketRef name, BucketInfo bucket, ReplicationRules rules, Document document) {
         return service.replicationTargets(bucket.name()).thenCompose(kinds -> {
             // The command rejects unknown and forbidden targets.
             for (ReplicationRule rule : rules.rules()) {
                 Optional.ofNullable(kinds.get(rule.destination().target())).ifPresent(rule::requireSupportedBy);
             }
-            return service.setRules(bucket.id(), Purpose.REPLICATION, document, rules.subscriptions());
+            return service.when(name.condition()).setRules(bucket.id(), Purpose.REPLICATION, document, rules.subscriptions());
         });
     }
 
     public CompletionStage<HttpResponse> delete(BucketRef name) {
-        return buckets.withBucket(name, bucket -> service.removeRules(bucket.id(), Purpose.REPLICATION))
+        return buckets.withBucket(name, bucket -> service.when(name.condition()).removeRules(bucket.id(), Purpose.REPLICATION))
                 .thenApply(done -> Responses.empty(204));
     }
 

@@ -86,6 +86,11 @@ public sealed interface S3Route permits ServiceRoute, BucketRoute, ObjectRoute, 
             return and(CONDITIONS);
         }
 
+        /** Returns this rule for the change of a bucket's setting, which has an ETag but no modification time. */
+        Rule withEtag() {
+            return withHeaders("if-match", "if-none-match");
+        }
+
         Rule encrypting() {
             return and(ENCRYPTION_HEADERS);
         }

@@ -141,7 +141,10 @@ final class FixedMetadata implements Metadata {
         if (query instanceof Query.GetCluster) {
             return Optional.of(cluster);
         }
-        if (query instanceof Query.ListNodes) {
+        if (query instanceof Query.GetSettingEtag) {
+return Optional.empty();
+}
+if (query instanceof Query.ListNodes) {
             return IntStream.rangeClosed(1, nodes).mapToObj(this::usage).toList();
         }
         if (query instanceof Query.ListSessions) {

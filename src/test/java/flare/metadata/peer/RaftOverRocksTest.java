@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import flare.metadata.FeatureLevel;
+import flare.model.setting.SettingCondition;
+import flare.model.setting.SettingRef;
 import flare.background.worker.BlockingMetadata;
 import flare.metadata.ClusterSettings;
 import flare.metadata.Command;
@@ -125,6 +128,26 @@ class RaftOverRocksTest {
                     .toCompletableFuture()
                     .get(10, SECONDS);
             assertThat(sessions.live()).hasSize(1);
+        }
+    }
+
+    @Test
+    void submitsAConditionalCommandWithoutItsConditionUntilTheUpgrade() throws Exception {
+        try (RaftMetadata metadata = start()) {
+            BlockingMetadata blocking = new BlockingMetadata(metadata, Duration.ofSeconds(20));
+            SettingRef setting = new SettingRef(SettingRef.Kind.VERSIONING, NAME.value());
+            Command<Command.Done> outdated = new Command.Conditional(
+                    new SettingCondition(setting, Optional.of("outdated")),
+                    new Command.SetVersioning(bucket(metadata), true));
+            for (int level = 2; level < FeatureLevel.CONDITIONAL_SETTINGS; level++) {
+                blocking.submit(new Command.RaiseFeatureLevel(level));
+            }
+
+            blocking.submit(outdated);
+            assertThat(blocking.read(new Query.GetSettingEtag(setting))).isPresent();
+
+            blocking.submit(new Command.RaiseFeatureLevel(FeatureLevel.CONDITIONAL_SETTINGS));
+            assertThat(refusal(metadata, outdated).fault()).isEqualTo(Fault.PRECONDITION_FAILED);
         }
     }
 

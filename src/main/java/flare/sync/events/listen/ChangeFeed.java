@@ -1,5 +1,7 @@
 package flare.sync.events.listen;
 
+import flare.metadata.Command;
+import flare.model.setting.SettingCondition;
 import flare.metadata.ChangeCommand;
 import flare.metadata.ChangeQuery;
 import flare.metadata.ChangeQuery.ChangePage;
@@ -54,8 +56,8 @@ public final class ChangeFeed {
     }
 
     /** An empty retention turns the feed off. */
-    public CompletionStage<?> setRetention(BucketInfo bucket, Optional<Duration> retention) {
-        return metadata.submit(new ChangeCommand.SetFeed(bucket.id(), retention), commitTimeout);
+    public CompletionStage<?> setRetention(BucketInfo bucket, Optional<Duration> retention, Optional<SettingCondition> condition) {
+return metadata.submit(Command.Conditional.of(condition, new ChangeCommand.SetFeed(bucket.id(), retention)), commitTimeout);
     }
 
     /**

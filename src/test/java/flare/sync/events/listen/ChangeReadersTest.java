@@ -262,7 +262,7 @@ class ChangeReadersTest {
     }
 
     private void setFeed(boolean on) {
-        get(feed.setRetention(bucket, on ? Optional.of(RETENTION) : Optional.empty()));
+        get(feed.setRetention(bucket, on ? Optional.of(RETENTION) : Optional.empty(), Optional.empty()));
     }
 
     private FeedPage read(String after, String prefix, int limit) {
