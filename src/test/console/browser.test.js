@@ -16,6 +16,8 @@ describe('the console', { concurrency: short ? 2 : 1 }, async () => {
   await import('./history.js');
   await import('./uploads.js');
   await import('./settings.js');
+  await import('./conflicts.js');
+  await import('./valid-input.js');
   await import('./locks.js');
   await import('./events.js');
   await import('./dialogs.js');
@@ -24,6 +26,7 @@ describe('the console', { concurrency: short ? 2 : 1 }, async () => {
   describe('with a login', async () => {
     await import('./users.js');
     await import('./identity.js');
+    await import('./public-access.js');
     await import('./session.js');
     await import('./roles.js');
     await import('./causes.js');

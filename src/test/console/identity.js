@@ -68,7 +68,7 @@ visit('gives a user a named policy through a group, and explains the decision', 
   await page.getByLabel('Policy, as JSON').fill(JSON.stringify({ Version: '2012-10-17', Statement }));
   await page.getByLabel('Policy name').fill('readonly');
   await press(page, 'Create policy');
-  await page.getByText('A policy named readonly already exists').waitFor();
+  await page.getByText('is built in and cannot be replaced').waitFor();
   await page.getByLabel('Policy name').fill('archive');
   await press(page, 'Create policy');
   await page.getByText('denies s3:DeleteObject, but not s3:DeleteObjectVersion').waitFor();

@@ -11,7 +11,7 @@ import { duration, lastPart, sentence, size } from '../../main/resources/console
 import { concerns, repair } from '../../main/resources/console/health.js';
 import { decodeWords, encodeWords } from '../../main/resources/console/metadata.js';
 import { partBytes } from '../../main/resources/console/multipart.js';
-import { permissionsOf, withPermissions } from '../../main/resources/console/policies.js';
+import { grantOf, userStatement } from '../../main/resources/console/policies.js';
 import { link, parse } from '../../main/resources/console/routes.js';
 import { address } from '../../main/resources/console/s3.js';
 
@@ -48,15 +48,13 @@ test('chooses a part size that needs at most 10,000 parts', () => {
   }
 });
 
-test('changes its own rules in a policy, and no others', () => {
-  const theirs = { Sid: 'Theirs', Effect: 'Deny', Principal: '*', Action: 's3:DeleteObject', Resource: 'arn:aws:s3:::b/*' };
-  const before = JSON.stringify({ Version: '2012-10-17', Statement: theirs });
-  const permissions = /** @type {const} */ ({ everybody: 'list', users: [{ user: 'ada', level: 'write' }] });
-  const after = withPermissions(before, 'b', { ...permissions, users: [...permissions.users] });
-  assert.deepEqual(permissionsOf(after), permissions);
-  assert.deepEqual(JSON.parse(after).Statement[0], theirs);
-  assert.deepEqual(JSON.parse(withPermissions(after, 'b', { everybody: 'no', users: [] })).Statement, [theirs]);
-  assert.equal(withPermissions('', 'b', { everybody: 'no', users: [] }), '');
+test('edits a statement only if it is exactly one that the console writes', () => {
+  const grant = /** @type {const} */ ({ user: 'ada', level: 'write' });
+  const statement = { Sid: 'ConsoleUser1', ...userStatement('b', grant) };
+  assert.deepEqual(grantOf('b', statement), grant);
+  for (const edit of [{ Effect: 'Deny' }, { Resource: 'arn:aws:s3:::b/ada/*' }, { Condition: {} }, { Principal: '*' }]) {
+    assert.equal(grantOf('b', { ...statement, ...edit }), undefined);
+  }
 });
 
 test('reads and writes metadata that is not ASCII', () => {

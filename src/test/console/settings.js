@@ -132,12 +132,12 @@ visit('manages a named encryption key, and keeps it when an object is renamed', 
 visit('ignores a late response with a setting’s earlier value', async (page) => {
   await openLoaded(page, `bucket/${await newBucket()}`);
   const shown = await page.locator('flare-panel-versions').evaluate(async (/** @type {any} */ panel) => {
-    /** @type {((value: string) => void)[]} */
+    /** @type {((result: object) => void)[]} */
     const respond = [];
     panel.read = () => new Promise((resolve) => respond.push(resolve));
     const loads = [panel.load(), panel.load()];
-    respond[1]('Enabled');
-    respond[0]('Suspended');
+    respond[1]({ value: 'Enabled', etag: 'new' });
+    respond[0]({ value: 'Suspended', etag: 'old' });
     await Promise.all(loads);
     return panel.value;
   });

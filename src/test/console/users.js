@@ -144,6 +144,7 @@ visit('lets a user who may not list buckets open one by its name', async (page) 
 visit('shows the warnings about a saved policy', async (page) => {
   await open(page, '', closed);
   await logIn(page, ROOT);
+  await makeBucket(page, 'warned');
   await (await makeUser(page, 'dora', 'warned')).getByRole('button', { name: 'Close' }).click();
   const save = async (/** @type {string} */ Action) => {
     await page.getByRole('button', { name: /^Edit / }).click();

@@ -81,12 +81,12 @@ export async function noticeStatus(status) {
 
 /**
  * @param {string} path relative to the page
- * @param {{ method?: string, json?: unknown, text?: string, signal?: AbortSignal }} [options]
+ * @param {{ method?: string, json?: unknown, text?: string, headers?: Record<string, string>, signal?: AbortSignal }} [options]
  * @returns {Promise<Response>}
  */
-export async function send(path, { method = 'GET', json, text, signal } = {}) {
+export async function send(path, { method = 'GET', json, text, headers: more, signal } = {}) {
   /** @type {Record<string, string>} */
-  const headers = method === 'GET' ? {} : ownHeaders();
+  const headers = { ...more, ...(method === 'GET' ? {} : ownHeaders()) };
   if (json !== undefined) {
     headers['Content-Type'] = 'application/json';
   }
@@ -123,7 +123,7 @@ async function toError(response) {
 
 /**
  * @param {string} path relative to /admin/, with its query
- * @param {{ method?: string, json?: unknown, text?: string, signal?: AbortSignal }} [options]
+ * @param {{ method?: string, json?: unknown, text?: string, headers?: Record<string, string>, signal?: AbortSignal }} [options]
  */
 export async function admin(path, options) {
   const response = await send(`admin/${path}`, options);

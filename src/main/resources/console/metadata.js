@@ -117,16 +117,25 @@ export function encodeWords(value) {
  */
 export async function tags(bucket, key, version) {
   const { xml } = await s3('GET', bucket, key, { query: { tagging: '', versionId: version } });
-  return children(children(xml?.documentElement, 'TagSet')[0], 'Tag').map((tag) => ({ name: text(tag, 'Key'), value: text(tag, 'Value') }));
+  return tagsIn(xml?.documentElement);
+}
+
+/** @param {Element | undefined} root @returns {Pair[]} */
+export const tagsIn = (root) =>
+  children(children(root, 'TagSet')[0], 'Tag').map((tag) => ({ name: text(tag, 'Key'), value: text(tag, 'Value') }));
+
+/** Returns an empty string if there are no tags. @param {Pair[]} pairs */
+export function tagsXml(pairs) {
+  const list = pairs.map(({ name, value }) => `<Tag><Key>${escaped(name)}</Key><Value>${escaped(value)}</Value></Tag>`).join('');
+  return list && `<Tagging><TagSet>${list}</TagSet></Tagging>`;
 }
 
 /** @param {string} bucket @param {string} key @param {Pair[]} pairs @param {string} [version] */
 export async function setTags(bucket, key, pairs, version) {
-  const list = pairs.map(({ name, value }) => `<Tag><Key>${escaped(name)}</Key><Value>${escaped(value)}</Value></Tag>`).join('');
   if (pairs.length === 0) {
     await s3('DELETE', bucket, key, { query: { tagging: '', versionId: version } });
   } else {
-    await putXml(bucket, key, 'tagging', `<Tagging><TagSet>${list}</TagSet></Tagging>`, { version });
+    await putXml(bucket, key, 'tagging', tagsXml(pairs), { version });
   }
 }
 

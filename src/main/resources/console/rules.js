@@ -1,6 +1,6 @@
 /** Edits single rules of a bucket's XML configuration in place, so that everything that other tools wrote is kept. */
-import { putXml } from './metadata.js';
-import { children, or, s3 } from './s3.js';
+import { children } from './s3.js';
+import { readSetting, writeSetting } from './settings.js';
 
 /** Returns the XML with carriage returns escaped, because parsers convert them to line feeds. @param {Element} element */
 const serialize = (element) => new XMLSerializer().serializeToString(element).replaceAll('\r', '&#13;');
@@ -32,42 +32,38 @@ export class RuleDocument {
   }
 
   async list() {
-    return rulesOf(await this.#read());
+    return rulesOf((await this.#read()).root);
   }
 
   /** @param {(root: Element) => void} create appends the rule */
   async add(create) {
-    const root = await this.#read();
+    const { root, etag } = await this.#read();
     create(root);
-    await this.#write(root);
+    await this.#write(root, etag);
   }
 
   /** @param {Element} displayed a result of {@link list} @param {(rule: Element) => void} edit */
   async change(displayed, edit) {
-    const root = await this.#read();
+    const { root, etag } = await this.#read();
     const rule = rulesOf(root).find((each) => each.isEqualNode(displayed));
     if (!rule) {
       throw new Error('This rule was changed or removed in the meantime. Close the dialog to see the current rules');
     }
     edit(rule);
-    await this.#write(root);
+    await this.#write(root, etag);
   }
 
   async #read() {
-    const response = await or(s3('GET', this.bucket, '', { query: { [this.subresource]: '' } }), null);
-    const xml = response ? response.xml : document.implementation.createDocument(null, ROOTS[this.subresource]);
-    if (!xml) {
+    const { root, text, etag } = await readSetting(this.bucket, this.subresource);
+    if (text && !root) {
       throw new Error(`Cannot read the ${this.subresource} rules in the browser. Use 'flare bucket show'`);
     }
-    return xml.documentElement;
+    return { root: root ?? document.implementation.createDocument(null, ROOTS[this.subresource]).documentElement, etag };
   }
 
-  /** Stores the rules. S3 has no call that deletes notification rules, and rejects an empty list of replication rules. @param {Element} root */
-  async #write(root) {
-    if (this.subresource === 'replication' && rulesOf(root).length === 0) {
-      await s3('DELETE', this.bucket, '', { query: { replication: '' } });
-    } else {
-      await putXml(this.bucket, '', this.subresource, serialize(root));
-    }
+  /** S3 has no call that deletes notification rules, and rejects an empty list of replication rules. @param {Element} root @param {string} etag */
+  #write(root, etag) {
+    const removes = this.subresource === 'replication' && rulesOf(root).length === 0;
+    return writeSetting(this.bucket, this.subresource, removes ? '' : serialize(root), etag);
   }
 }

@@ -1,6 +1,5 @@
 package flare.admin;
 
-import flare.model.setting.SettingCondition;
 import flare.admin.json.BucketQuota;
 import flare.admin.json.NodeStatus;
 import flare.admin.json.SpaceStatus;
@@ -17,6 +16,7 @@ import flare.model.FlareException;
 import flare.model.NodeId;
 import flare.model.Quota;
 import flare.model.layout.Coding;
+import flare.model.setting.SettingCondition;
 import flare.model.text.Plurals;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -46,19 +46,22 @@ public final class SpaceAdministration {
 
     /** Sets a bucket's quota, or fails with NO_SUCH_BUCKET. */
     public CompletionStage<BucketQuota> setQuota(BucketName bucket, Quota quota) {
-return setQuota(bucket, quota, Optional.empty());
-}
+        return setQuota(bucket, quota, Optional.empty());
+    }
 
- public CompletionStage<BucketQuota> setQuota(BucketName bucket, Quota quota, Optional<SettingCondition> condition) {
+    public CompletionStage<BucketQuota> setQuota(BucketName bucket, Quota quota, Optional<SettingCondition> condition) {
         return metadata.read(new Query.FindBucket(bucket))
                 .thenApply(id -> id.orElseThrow(() -> noSuchBucket(bucket)))
-                .thenCompose(id -> CommitLimit.submitAdmin(metadata.metadata(), Command.Conditional.of(condition, new Command.SetQuota(id, quota))))
+                .thenCompose(id -> CommitLimit.submitAdmin(
+                        metadata.metadata(), Command.Conditional.of(condition, new Command.SetQuota(id, quota))))
                 .thenApply(done -> BucketQuota.of(bucket.value(), quota));
     }
 
     /** Returns a bucket's quota, or fails with NO_SUCH_BUCKET. */
     public CompletionStage<Quota> quota(BucketName bucket) {
-        return usage(bucket).thenApply(found -> new Quota(Optional.ofNullable(found.maxBytes()), Optional.ofNullable(found.maxObjects())));
+        return usage(bucket)
+                .thenApply(found ->
+                        new Quota(Optional.ofNullable(found.maxBytes()), Optional.ofNullable(found.maxObjects())));
     }
 
     /** Returns a bucket's usage and quota, or fails with NO_SUCH_BUCKET. */

@@ -38,10 +38,12 @@ public record SettingPreconditions(Function<SettingRef, CompletionStage<Optional
             return CompletableFuture.completedStage(Optional.empty());
         }
         return etags.apply(setting).thenApply(etag -> {
-            if (ifMatch.isPresent() && etag.filter(ifMatch.get()::matchesStrongly).isEmpty()) {
+            if (ifMatch.isPresent()
+                    && etag.filter(ifMatch.get()::matchesStrongly).isEmpty()) {
                 throw failure("If-Match", "the setting has changed since it was read");
             }
-            if (ifNoneMatch.isPresent() && etag.filter(ifNoneMatch.get()::matchesWeakly).isPresent()) {
+            if (ifNoneMatch.isPresent()
+                    && etag.filter(ifNoneMatch.get()::matchesWeakly).isPresent()) {
                 throw failure("If-None-Match", "the setting already exists");
             }
             return Optional.of(new SettingCondition(setting, etag));

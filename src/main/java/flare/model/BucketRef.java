@@ -16,7 +16,8 @@ public record BucketRef(
         BucketName name,
         Optional<BucketInfo> authorized,
         Optional<Cause> cause,
-        Optional<VersionAnnouncement> announcement, Optional<SettingCondition> condition) {
+        Optional<VersionAnnouncement> announcement,
+        Optional<SettingCondition> condition) {
 
     public BucketRef(BucketName name, Optional<BucketInfo> authorized) {
         this(name, authorized, Optional.empty(), Optional.empty(), Optional.empty());

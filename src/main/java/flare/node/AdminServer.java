@@ -210,7 +210,7 @@ final class AdminServer {
                             api.objects(),
                             new LeaderProxy(system, routes(), Objects.requireNonNull(peerCalls)),
                             api.admin().reader(),
-api.admin().identity().ownKeys(),
+                            api.admin().identity().ownKeys(),
                             api.logins(),
                             api.providerLogins(),
                             api.sessions(),

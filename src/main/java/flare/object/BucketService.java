@@ -1,7 +1,5 @@
 package flare.object;
 
-import flare.model.setting.SettingCondition;
-import flare.model.setting.SettingRef;
 import flare.model.BucketId;
 import flare.model.BucketInfo;
 import flare.model.BucketInfo.Document;
@@ -14,6 +12,8 @@ import flare.model.change.Destination;
 import flare.model.change.Purpose;
 import flare.model.lifecycle.LifecycleRules;
 import flare.model.replica.ReplicationStatus;
+import flare.model.setting.SettingCondition;
+import flare.model.setting.SettingRef;
 import flare.model.target.TargetKind;
 import flare.model.target.TargetName;
 import java.util.List;

@@ -173,11 +173,7 @@ public interface ObjectService {
 
         /** Returns a copy of this reference that is bound to the bucket for which the request was authorized. */
         public VersionRef in(BucketInfo authorized) {
-            return new VersionRef(
-                    bucket.in(authorized),
-                    key,
-                    version,
-                    customerKey);
+            return new VersionRef(bucket.in(authorized), key, version, customerKey);
         }
     }
 

@@ -82,8 +82,7 @@ final class ConditionalSettings {
             return CompletableFuture.completedStage(bucket);
         }
         return buckets.find(bucket.name())
-                .thenApply(found -> found.map(BucketInfo::id).equals(bucket.id())
-                        ? BucketRef.of(found.orElseThrow())
-                        : bucket);
+                .thenApply(found ->
+                        found.map(BucketInfo::id).equals(bucket.id()) ? BucketRef.of(found.orElseThrow()) : bucket);
     }
 }

@@ -1,6 +1,5 @@
 package flare.s3;
 
-import flare.object.EncryptionDefaults;
 import flare.auth.iam.SessionIssuer;
 import flare.auth.oidc.WebIdentities;
 import flare.config.MinioBehavior;
@@ -9,6 +8,7 @@ import flare.model.BucketInfo.DocumentKind;
 import flare.model.BucketName;
 import flare.model.BucketRef;
 import flare.model.ObjectKey;
+import flare.object.EncryptionDefaults;
 import flare.object.ObjectService;
 import flare.object.ReclaimableSpace;
 import flare.s3.authz.Authorization;
@@ -123,7 +123,7 @@ final class Handlers {
         this.replication = new ReplicationHandlers(services.buckets(), buckets, bodies);
         this.objects = new ObjectHandlers(objects, lifecycles, replication, settings.object(), minio, materializer);
         this.configs = new BucketConfigHandlers(buckets, bodies);
- this.conditionalSettings = new ConditionalSettings(services.buckets());
+        this.conditionalSettings = new ConditionalSettings(services.buckets());
         this.notifications = new NotificationHandlers(services.buckets(), buckets, bodies);
         this.unsupported = new UnsupportedConfigHandlers(buckets, bodies);
         this.listeners = new ListenHandler(services.changes().listeners(), buckets, authorizer, settings);
@@ -169,10 +169,10 @@ final class Handlers {
     }
 
     EncryptionDefaults encryptionDefaults() {
-return service.encryptionDefaults();
-}
+        return service.encryptionDefaults();
+    }
 
- Authorizer authorizer() {
+    Authorizer authorizer() {
         return authorizer;
     }
 
@@ -208,7 +208,11 @@ return service.encryptionDefaults();
         if (operation instanceof Operation.OfObject of) {
             return handleObject(of.route(), bucket(of.bucket(), request), of.key(), request);
         } else if (operation instanceof Operation.OfBucket of) {
-            return conditionalSettings.handle(of.route(), bucket(of.bucket(), request), request.head().headers(), bucket -> handleBucket(of.route(), bucket, request));
+            return conditionalSettings.handle(
+                    of.route(),
+                    bucket(of.bucket(), request),
+                    request.head().headers(),
+                    bucket -> handleBucket(of.route(), bucket, request));
         }
         return handleService(((Operation.OfService) operation).route(), request);
     }

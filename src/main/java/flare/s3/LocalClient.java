@@ -1,8 +1,5 @@
 package flare.s3;
 
-import flare.s3.op.BucketHandlers;
-import flare.s3.wire.S3Xml;
-import java.util.ArrayList;
 import flare.auth.iam.Login;
 import flare.http.ProxySigns;
 import flare.model.BucketName;
@@ -14,15 +11,18 @@ import flare.model.target.TargetKind;
 import flare.model.target.TargetName;
 import flare.object.ObjectService.Listing;
 import flare.object.rules.NotificationRules;
+import flare.s3.op.BucketHandlers;
 import flare.s3.op.ConfigDocuments;
 import flare.s3.op.ListHandlers;
 import flare.s3.wire.Responses;
+import flare.s3.wire.S3Xml;
 import flare.s3.wire.XmlWriter;
 import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
@@ -112,7 +112,8 @@ public final class LocalClient {
 
     private CompletionStage<List<String>> listBuckets(String target, List<String> names) {
         return call(template, target).thenCompose(response -> {
-            S3Xml.BucketPage page = response.getAttribute(BucketHandlers.LISTING).orElseThrow();
+            S3Xml.BucketPage page =
+                    response.getAttribute(BucketHandlers.LISTING).orElseThrow();
             page.buckets().forEach(bucket -> names.add(bucket.name().value()));
             return page.token()
                     .map(token -> listBuckets("/?continuation-token=" + PercentCode.encodeQuery(token), names))

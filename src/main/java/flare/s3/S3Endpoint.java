@@ -1,6 +1,5 @@
 package flare.s3;
 
-import flare.object.EncryptionDefaults;
 import flare.auth.iam.AuditIdentity;
 import flare.auth.iam.Login;
 import flare.auth.iam.Principal;
@@ -18,6 +17,7 @@ import flare.model.BucketName;
 import flare.model.Fault;
 import flare.model.FlareException;
 import flare.model.Origin;
+import flare.object.EncryptionDefaults;
 import flare.s3.authn.AuthenticatedRequest;
 import flare.s3.authn.Authenticator;
 import flare.s3.authn.LoginAuthenticator;
@@ -140,10 +140,10 @@ public final class S3Endpoint implements Function<HttpRequest, CompletionStage<H
     }
 
     public EncryptionDefaults encryptionDefaults() {
-return handlers.encryptionDefaults();
-}
+        return handlers.encryptionDefaults();
+    }
 
- public RequestTrace trace() {
+    public RequestTrace trace() {
         return telemetry.trace();
     }
 

@@ -1,18 +1,19 @@
 import { html } from 'lit';
 import { oneOf, Panel } from '../parts/panel.js';
 import { children, s3, text } from '../s3.js';
+import { conditionally } from '../settings.js';
 
 const EVERYBODY = 'http://acs.amazonaws.com/groups/global/AllUsers';
 const USERS = 'http://acs.amazonaws.com/groups/global/AuthenticatedUsers';
 
 /** Lets the user select a canned ACL. A custom ACL can only be viewed and edited with an S3 client. @extends {Panel<string>} */
 class Acl extends Panel {
+  subresource = 'acl';
   heading = 'Access control list';
   description = 'The legacy way to grant permissions. ACLs have no effect while object ownership is set to “Bucket owner enforced”.';
 
-  async read() {
-    const { xml } = await s3('GET', this.bucket, '', { query: { acl: '' } });
-    const root = xml?.documentElement;
+  /** @param {Element | undefined} root */
+  parse(root) {
     const owner = text(children(root, 'Owner')[0], 'ID');
     const grants = children(children(root, 'AccessControlList')[0], 'Grant')
       .map((grant) => ({ to: children(grant, 'Grantee')[0], right: text(grant, 'Permission') }))
@@ -30,9 +31,9 @@ class Acl extends Panel {
     );
   }
 
-  /** @param {string} value */
-  async write(value) {
-    await s3('PUT', this.bucket, '', { query: { acl: '' }, headers: { 'x-amz-acl': value } });
+  /** @param {string} value @param {string} etag */
+  async write(value, etag) {
+    await conditionally(etag, (headers) => s3('PUT', this.bucket, '', { query: { acl: '' }, headers: { ...headers, 'x-amz-acl': value } }));
   }
 
   /** @param {string} value */

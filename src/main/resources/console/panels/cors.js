@@ -1,7 +1,6 @@
 import { html } from 'lit';
-import { putXml } from '../metadata.js';
 import { Panel } from '../parts/panel.js';
-import { children, escaped, or, s3, text } from '../s3.js';
+import { children, escaped, text } from '../s3.js';
 
 /** Maps the JSON field names of the AWS console to XML element names. */
 const LISTS = /** @type {const} */ ({
@@ -15,26 +14,26 @@ const EXAMPLE = [{ AllowedOrigins: ['https://www.example.com'], AllowedMethods: 
 
 /** @extends {Panel<string>} */
 class Cors extends Panel {
+  subresource = 'cors';
   heading = 'CORS';
   description = 'Controls which other websites can access this bucket from a browser.';
 
-  async read() {
-    const response = await or(s3('GET', this.bucket, '', { query: { cors: '' } }), null);
-    const rules = children(response?.xml?.documentElement, 'CORSRule');
+  /** @param {Element | undefined} root */
+  parse(root) {
+    const rules = children(root, 'CORSRule');
     return rules.length === 0 ? '' : JSON.stringify(rules.map(ruleOf), null, 2);
   }
 
   /** @param {string} value */
-  async write(value) {
+  serialize(value) {
     if (value.trim() === '') {
-      await s3('DELETE', this.bucket, '', { query: { cors: '' } });
-      return;
+      return '';
     }
     const rules = JSON.parse(value);
     if (!Array.isArray(rules) || rules.some((rule) => rule?.constructor !== Object)) {
       throw new Error('The CORS configuration must be a JSON array of rules, as in the example.');
     }
-    await putXml(this.bucket, '', 'cors', `<CORSConfiguration>${rules.map(xmlOf).join('')}</CORSConfiguration>`);
+    return `<CORSConfiguration>${rules.map(xmlOf).join('')}</CORSConfiguration>`;
   }
 
   /** @param {string} value */

@@ -1,48 +1,41 @@
 import { html, nothing } from 'lit';
-import { admin, me } from '../api.js';
-import { putXml } from '../metadata.js';
+import { admin, me, send } from '../api.js';
 import { oneOf, Panel } from '../parts/panel.js';
-import { escaped, or, s3 } from '../s3.js';
+import { escaped } from '../s3.js';
 
-/** @typedef {{ algorithm: string, key: string }} Rule the algorithm is empty if the bucket has no default encryption */
+/**
+ * @typedef {object} Rule
+ * @property {string} algorithm empty if the bucket has no default encryption
+ * @property {string} key
+ * @property {string} kept the XML of the options that the form does not show, such as a block of SSE-C
+ */
 
 /** @extends {Panel<Rule>} */
 class Encryption extends Panel {
+  subresource = 'encryption';
   heading = 'Encryption';
   description = 'Server-side encryption protects objects if a disk is stolen. It is transparent to clients.';
 
   /** The suggestions for the key's name, which only administrators can list. @type {{ name: string }[]} */
   keys = [];
 
-  /** True if the bucket blocks SSE-C. Saving another algorithm or key keeps the block. */
-  blocksCustomerKeys = false;
-
-  async read() {
-    const [response, listed] = await Promise.all([
-      or(s3('GET', this.bucket, '', { query: { encryption: '' } }), null),
-      me().administrator ? admin('encryption/keys').catch(() => null) : null,
-    ]);
-    this.keys = listed?.keys ?? [];
-    const field = (/** @type {string} */ name) => response?.xml?.getElementsByTagName(name)[0]?.textContent ?? '';
-    this.blocksCustomerKeys = field('EncryptionType') === 'SSE-C';
-    return { algorithm: field('SSEAlgorithm'), key: field('KMSMasterKeyID') };
+  /** @param {Element | undefined} root */
+  async parse(root) {
+    this.keys = (me().administrator ? await admin('encryption/keys').catch(() => null) : null)?.keys ?? [];
+    const all = (/** @type {string} */ name) => Array.from(root?.getElementsByTagName(name) ?? []);
+    const kept = [...all('BucketKeyEnabled'), ...all('BlockedEncryptionTypes')].map((each) => new XMLSerializer().serializeToString(each));
+    return { algorithm: all('SSEAlgorithm')[0]?.textContent ?? '', key: all('KMSMasterKeyID')[0]?.textContent ?? '', kept: kept.join('') };
   }
 
   /** @param {Rule} rule */
-  async write({ algorithm, key }) {
-    if (algorithm === '') {
-      await s3('DELETE', this.bucket, '', { query: { encryption: '' } });
-      return;
-    }
+  async serialize({ algorithm, key, kept }) {
     const id = algorithm === 'aws:kms' ? `<KMSMasterKeyID>${escaped(key)}</KMSMasterKeyID>` : '';
+    if (id) {
+      // S3 accepts any key, and only the uploads would fail.
+      await send(`encryption-key?${new URLSearchParams({ bucket: this.bucket, id: key })}`);
+    }
     const rule = `<ApplyServerSideEncryptionByDefault><SSEAlgorithm>${algorithm}</SSEAlgorithm>${id}</ApplyServerSideEncryptionByDefault>`;
-    const block = this.blocksCustomerKeys ? '<BlockedEncryptionTypes><EncryptionType>SSE-C</EncryptionType></BlockedEncryptionTypes>' : '';
-    await putXml(
-      this.bucket,
-      '',
-      'encryption',
-      `<ServerSideEncryptionConfiguration><Rule>${rule}${block}</Rule></ServerSideEncryptionConfiguration>`,
-    );
+    return algorithm && `<ServerSideEncryptionConfiguration><Rule>${rule}${kept}</Rule></ServerSideEncryptionConfiguration>`;
   }
 
   /** @param {Rule} rule */
@@ -71,7 +64,7 @@ class Encryption extends Panel {
     };
     return html`<label class="field"><span>Key name</span>
       <input list="encryption-keys" spellcheck="false" autocapitalize="none" .value=${rule.key} @input=${edit} />
-      <small>Leave it empty for the default key. Uploads fail if the key does not exist or is disabled.</small></label>
+      <small>Leave it empty for the default key.</small></label>
       <datalist id="encryption-keys">${this.keys.map((key) => html`<option value=${key.name}></option>`)}</datalist>`;
   }
 }

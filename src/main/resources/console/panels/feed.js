@@ -1,21 +1,21 @@
 import { html, nothing } from 'lit';
 import { me } from '../api.js';
-import { putXml } from '../metadata.js';
 import { confirm } from '../parts/dialog.js';
 import { Panel } from '../parts/panel.js';
 import { link } from '../routes.js';
-import { escaped, or, s3, text } from '../s3.js';
+import { escaped, text } from '../s3.js';
 
 export const feature = 'flare-feed';
 
 /** Edits the retention of the change feed, which is empty while the feed is off. @extends {Panel<string>} */
 class Feed extends Panel {
+  subresource = feature;
   heading = 'Change feed';
   description = 'Keeps a list of all changes, which applications can follow and resume without missing any.';
 
-  async read() {
-    const response = await or(s3('GET', this.bucket, '', { query: { [feature]: '' } }), null);
-    return text(response?.xml?.documentElement, 'Retention');
+  /** @param {Element | undefined} root */
+  parse(root) {
+    return text(root, 'Retention');
   }
 
   /** @param {string} value */
@@ -27,10 +27,8 @@ class Feed extends Panel {
   }
 
   /** @param {string} value */
-  async write(value) {
-    await (value === ''
-      ? s3('DELETE', this.bucket, '', { query: { [feature]: '' } })
-      : putXml(this.bucket, '', feature, `<ChangeFeedConfiguration><Retention>${escaped(value)}</Retention></ChangeFeedConfiguration>`));
+  serialize(value) {
+    return value && `<ChangeFeedConfiguration><Retention>${escaped(value)}</Retention></ChangeFeedConfiguration>`;
   }
 
   /** @param {string} value */

@@ -1,9 +1,8 @@
 import { html } from 'lit';
 import { count } from '../format.js';
-import { putXml } from '../metadata.js';
 import { confirm } from '../parts/dialog.js';
 import { Panel } from '../parts/panel.js';
-import { children, escaped, or, s3, text } from '../s3.js';
+import { children, escaped, text } from '../s3.js';
 
 /**
  * @typedef {object} Rule
@@ -22,15 +21,19 @@ const AGES = [
   ['uploads', 'Abort incomplete uploads after'],
 ];
 
+/** The id that the server gives to a rule without one. */
+const GENERATED_ID = /^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/;
+
 /** @extends {Panel<Rule[]>} */
 class Lifecycle extends Panel {
+  subresource = 'lifecycle';
   heading = 'Lifecycle rules';
   description =
     'Expired objects are deleted at midnight (UTC). A new rule takes effect within minutes and also applies to existing objects.';
 
-  async read() {
-    const response = await or(s3('GET', this.bucket, '', { query: { lifecycle: '' } }), null);
-    return children(response?.xml?.documentElement, 'Rule').map(ruleOf);
+  /** @param {Element | undefined} root */
+  parse(root) {
+    return children(root, 'Rule').map(ruleOf);
   }
 
   /** Asks for confirmation if a new or changed rule has no prefix and so affects the whole bucket. @param {Rule[]} value */
@@ -50,12 +53,8 @@ class Lifecycle extends Panel {
   }
 
   /** @param {Rule[]} value */
-  async write(value) {
-    if (value.length === 0) {
-      await s3('DELETE', this.bucket, '', { query: { lifecycle: '' } });
-      return;
-    }
-    await putXml(this.bucket, '', 'lifecycle', `<LifecycleConfiguration>${value.map(xmlOf).join('')}</LifecycleConfiguration>`);
+  serialize(value) {
+    return value.length === 0 ? '' : `<LifecycleConfiguration>${value.map(xmlOf).join('')}</LifecycleConfiguration>`;
   }
 
   /** @param {Rule[]} value */
@@ -75,7 +74,7 @@ class Lifecycle extends Panel {
     const change = (/** @type {Partial<Rule>} */ more) => {
       this.value = all.map((each, other) => (other === place ? { ...each, ...more } : each));
     };
-    return html`<fieldset class="stack"><legend>${rule.id || `Rule ${place + 1}`}</legend>
+    return html`<fieldset class="stack"><legend>${rule.id.replace(GENERATED_ID, '') || `Rule ${place + 1}`}</legend>
       ${rule.other ? html`<p>This rule uses options that the console cannot display. It is saved unchanged.</p>` : this.ages(rule, change)}
       <div><button type="button" class="button" aria-label=${`Remove rule ${place + 1}`} @click=${remove}>Remove</button></div>
     </fieldset>`;

@@ -1,8 +1,7 @@
 import { html, nothing } from 'lit';
-import { putXml } from '../metadata.js';
 import { note } from '../parts/blocks.js';
 import { oneOf, Panel } from '../parts/panel.js';
-import { children, or, s3, text } from '../s3.js';
+import { children, text } from '../s3.js';
 
 /**
  * @typedef {object} Lock
@@ -14,12 +13,12 @@ import { children, or, s3, text } from '../s3.js';
 
 /** @extends {Panel<Lock>} */
 class LockPanel extends Panel {
+  subresource = 'object-lock';
   heading = 'Object lock';
   description = 'Prevents accidental or malicious deletion of versions until their retention period ends.';
 
-  async read() {
-    const response = await or(s3('GET', this.bucket, '', { query: { 'object-lock': '' } }), null);
-    const root = response?.xml?.documentElement;
+  /** @param {Element | undefined} root */
+  parse(root) {
     const retention = children(children(root, 'Rule')[0], 'DefaultRetention')[0];
     const years = text(retention, 'Years');
     return /** @type {Lock} */ ({
@@ -31,11 +30,10 @@ class LockPanel extends Panel {
   }
 
   /** @param {Lock} value */
-  async write({ mode, amount, unit }) {
+  serialize({ mode, amount, unit }) {
     const retention = `<DefaultRetention><Mode>${mode}</Mode><${unit}>${amount}</${unit}></DefaultRetention>`;
     const rule = mode ? `<Rule>${retention}</Rule>` : '';
-    const body = `<ObjectLockConfiguration><ObjectLockEnabled>Enabled</ObjectLockEnabled>${rule}</ObjectLockConfiguration>`;
-    await putXml(this.bucket, '', 'object-lock', body);
+    return `<ObjectLockConfiguration><ObjectLockEnabled>Enabled</ObjectLockEnabled>${rule}</ObjectLockConfiguration>`;
   }
 
   /** @param {Lock} value */

@@ -1,22 +1,21 @@
 import { html } from 'lit';
-import { putXml } from '../metadata.js';
 import { oneOf, Panel } from '../parts/panel.js';
-import { or, s3 } from '../s3.js';
+import { children, text } from '../s3.js';
 
 /** @extends {Panel<string>} */
 class Ownership extends Panel {
+  subresource = 'ownershipControls';
   heading = 'Object ownership';
   description = 'Determines who owns new objects when several users write to this bucket.';
 
-  async read() {
-    const response = await or(s3('GET', this.bucket, '', { query: { ownershipControls: '' } }), null);
-    return response?.xml?.getElementsByTagName('ObjectOwnership')[0]?.textContent ?? 'ObjectWriter';
+  /** @param {Element | undefined} root */
+  parse(root) {
+    return text(children(root, 'Rule')[0], 'ObjectOwnership') || 'ObjectWriter';
   }
 
   /** @param {string} value */
-  async write(value) {
-    const rule = `<Rule><ObjectOwnership>${value}</ObjectOwnership></Rule>`;
-    await putXml(this.bucket, '', 'ownershipControls', `<OwnershipControls>${rule}</OwnershipControls>`);
+  serialize(value) {
+    return `<OwnershipControls><Rule><ObjectOwnership>${value}</ObjectOwnership></Rule></OwnershipControls>`;
   }
 
   /** @param {string} value */

@@ -1,19 +1,16 @@
 import { html } from 'lit';
 import { Panel } from '../parts/panel.js';
-import { readPolicy, writePolicy } from '../policies.js';
+import { pretty } from '../policies.js';
 
 /** @extends {Panel<string>} */
 class Policy extends Panel {
+  subresource = 'policy';
   heading = 'Bucket policy';
   description = 'The complete policy as JSON, including the statements created under Permissions.';
 
-  read() {
-    return readPolicy(this.bucket);
-  }
-
-  /** @param {string} value */
-  async write(value) {
-    await writePolicy(this.bucket, value);
+  /** @param {unknown} _root @param {string} text */
+  parse(_root, text) {
+    return pretty(text);
   }
 
   /** @param {string} value */

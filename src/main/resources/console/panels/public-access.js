@@ -1,7 +1,6 @@
 import { html } from 'lit';
-import { putXml } from '../metadata.js';
 import { Panel } from '../parts/panel.js';
-import { or, s3 } from '../s3.js';
+import { text } from '../s3.js';
 
 const SWITCHES = /** @type {const} */ ([
   ['BlockPublicPolicy', 'Block new public bucket policies'],
@@ -12,19 +11,19 @@ const SWITCHES = /** @type {const} */ ([
 
 /** @extends {Panel<Record<string, boolean>>} */
 class PublicAccess extends Panel {
+  subresource = 'publicAccessBlock';
   heading = 'Block public access';
   description = 'Prevents this bucket from being made public by mistake.';
 
-  async read() {
-    const response = await or(s3('GET', this.bucket, '', { query: { publicAccessBlock: '' } }), null);
-    return Object.fromEntries(SWITCHES.map(([name]) => [name, response?.xml?.getElementsByTagName(name)[0]?.textContent === 'true']));
+  /** @param {Element | undefined} root */
+  parse(root) {
+    return Object.fromEntries(SWITCHES.map(([name]) => [name, text(root, name) === 'true']));
   }
 
   /** @param {Record<string, boolean>} value */
-  async write(value) {
+  serialize(value) {
     const list = SWITCHES.map(([name]) => `<${name}>${value[name]}</${name}>`).join('');
-    const body = `<PublicAccessBlockConfiguration>${list}</PublicAccessBlockConfiguration>`;
-    await putXml(this.bucket, '', 'publicAccessBlock', body);
+    return `<PublicAccessBlockConfiguration>${list}</PublicAccessBlockConfiguration>`;
   }
 
   /** @param {Record<string, boolean>} value */

@@ -1,7 +1,7 @@
 import { html } from 'lit';
-import { admin } from '../api.js';
 import { count, size } from '../format.js';
 import { Panel } from '../parts/panel.js';
+import { readAdmin, writeAdmin } from '../settings.js';
 
 const UNITS = { MiB: 2 ** 20, GiB: 2 ** 30, TiB: 2 ** 40 };
 
@@ -11,9 +11,6 @@ const UNITS = { MiB: 2 ** 20, GiB: 2 ** 30, TiB: 2 ** 40 };
  * @property {keyof typeof UNITS} unit
  * @property {number} objects the maximum number of objects, or 0 for no limit
  */
-
-/** Returns a string that sorts just before the name, so that a listing can start at that name. @param {string} name */
-const before = (name) => `${name.slice(0, -1)}${String.fromCharCode(name.charCodeAt(name.length - 1) - 1)}~`;
 
 /** @param {number} bytes @returns {Pick<Quota, 'amount' | 'unit'>} */
 function inUnit(bytes) {
@@ -28,21 +25,20 @@ class QuotaPanel extends Panel {
   holds = '';
 
   async read() {
-    const { buckets } = await admin(`space?limit=1&after=${encodeURIComponent(before(this.bucket))}`);
-    const bucket = buckets[0];
+    const { value: bucket, etag } = await readAdmin(`buckets/quota?${new URLSearchParams({ bucket: this.bucket })}`);
     const versions = bucket.objects + bucket.olderVersions;
     this.holds = `${size(bucket.bytes + bucket.olderBytes + bucket.uploadBytes)} in ${count(versions, 'object')}, including older versions`;
-    return /** @type {Quota} */ ({ ...inUnit(bucket.maxBytes ?? 0), objects: bucket.maxObjects ?? 0 });
+    return { value: { ...inUnit(bucket.maxBytes ?? 0), objects: bucket.maxObjects ?? 0 }, etag };
   }
 
-  /** @param {Quota} value */
-  async write({ amount, unit, objects }) {
+  /** @param {Quota} value @param {string} etag */
+  async write({ amount, unit, objects }, etag) {
     const query = new URLSearchParams({
       bucket: this.bucket,
       'max-bytes': amount > 0 ? String(Math.round(amount * UNITS[unit])) : 'none',
       'max-objects': objects > 0 ? String(objects) : 'none',
     });
-    await admin(`buckets/quota?${query}`, { method: 'POST' });
+    await writeAdmin(`buckets/quota?${query}`, { method: 'POST' }, etag);
   }
 
   /** @param {Quota} value */

@@ -1,22 +1,19 @@
 import { html } from 'lit';
-import { setTags, tags } from '../metadata.js';
+import { tagsIn, tagsXml } from '../metadata.js';
 import '../parts/pairs.js';
 import { Panel } from '../parts/panel.js';
-import { or } from '../s3.js';
 
 /** @extends {Panel<import('../metadata.js').Pair[]>} */
 class Tags extends Panel {
+  subresource = 'tagging';
   heading = 'Tags';
   description = 'Key-value pairs for organizing your buckets.';
 
-  read() {
-    return or(tags(this.bucket, ''), []);
-  }
+  parse = tagsIn;
 
   /** @param {import('../metadata.js').Pair[]} value */
-  async write(value) {
-    const named = value.filter((pair) => pair.name.trim() !== '');
-    await setTags(this.bucket, '', named);
+  serialize(value) {
+    return tagsXml(value.filter((pair) => pair.name.trim() !== ''));
   }
 
   /** @param {import('../metadata.js').Pair[]} value */

@@ -1,20 +1,21 @@
 import { html } from 'lit';
-import { versioning } from '../objects.js';
-import { setVersioning } from '../parts/bucket-dialogs.js';
 import { oneOf, Panel } from '../parts/panel.js';
+import { text } from '../s3.js';
 
 /** @extends {Panel<string>} */
 class Versions extends Panel {
+  subresource = 'versioning';
   heading = 'Versioning';
   description = 'Versioning keeps older versions, so that replaced or deleted objects can be restored.';
 
-  async read() {
-    return (await versioning(this.bucket)) === 'Enabled' ? 'Enabled' : 'Suspended';
+  /** @param {Element | undefined} root */
+  parse(root) {
+    return text(root, 'Status') || 'Suspended';
   }
 
   /** @param {string} value */
-  async write(value) {
-    await setVersioning(this.bucket, value === 'Enabled' ? 'Enabled' : 'Suspended');
+  serialize(value) {
+    return `<VersioningConfiguration><Status>${value}</Status></VersioningConfiguration>`;
   }
 
   /** @param {string} value */

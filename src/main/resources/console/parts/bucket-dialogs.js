@@ -49,7 +49,7 @@ export class NewBucketDialog extends Dialog {
 customElements.define('flare-new-bucket', NewBucketDialog);
 
 /** @param {string} bucket @param {"Enabled" | "Suspended"} state */
-export async function setVersioning(bucket, state) {
+async function setVersioning(bucket, state) {
   const body = `<VersioningConfiguration><Status>${state}</Status></VersioningConfiguration>`;
   await s3('PUT', bucket, '', { query: { versioning: '' }, body });
 }

@@ -2,6 +2,7 @@
 import { html, nothing } from 'lit';
 import { admin } from '../api.js';
 import { go, link } from '../routes.js';
+import { readAdmin, writeAdmin } from '../settings.js';
 import { pathOf } from '../users.js';
 import { crumbs, errorNote, heading, ifMayChange, note, waiting } from './blocks.js';
 import { confirm } from './dialog.js';
@@ -24,6 +25,7 @@ export class Detail extends Part {
   route = { screen: '', name: '', path: '', query: {} };
   /** @type {Value | undefined} */
   value = undefined;
+  etag = '';
   /** Warnings about the policy that was saved last. @type {string[]} */
   warnings = [];
   /** @type {unknown} */
@@ -46,12 +48,9 @@ export class Detail extends Part {
   /** @param {string[]} [warnings] */
   async load(warnings = []) {
     const path = this.path();
-    const [value, failure] = await admin(path).then(
-      (loaded) => [loaded, undefined],
-      (error) => [this.value, error],
-    );
+    const result = await readAdmin(path).catch((failure) => ({ failure }));
     if (path === this.path()) {
-      Object.assign(this, { value, failure, warnings });
+      Object.assign(this, { failure: undefined, warnings }, result);
     }
   }
 
@@ -75,16 +74,19 @@ export class Detail extends Part {
   /** Asks for confirmation, deletes this item and returns to the list. @param {string} kind @param {string} description */
   async delete(kind, description) {
     const { name } = this.route;
+    const { etag } = this;
     const done = await confirm({
       heading: `Delete the ${kind} ${name}?`,
       description,
       action: `Delete ${kind}`,
       dangerous: true,
-      onAction: () => admin(this.path(), { method: 'DELETE' }),
+      onAction: () => writeAdmin(this.path(), { method: 'DELETE' }, etag),
     });
     if (done) {
       toast(`${name} deleted.`);
       go(link(this.collection));
+    } else {
+      await this.load();
     }
   }
 

@@ -2,6 +2,7 @@ import { html, nothing } from 'lit';
 import { send } from '../api.js';
 import { listBuckets } from '../objects.js';
 import { bucketPolicy, PLACEHOLDER, requireBucketName } from '../policies.js';
+import { requireBucket } from '../settings.js';
 import { Dialog } from './dialog.js';
 import { oneOf } from './panel.js';
 
@@ -115,6 +116,9 @@ export class NewKeyDialog extends Dialog {
 
   async act() {
     requireBucketName(this.limitText ?? '');
+    if (this.forBucket) {
+      await requireBucket(this.bucket);
+    }
     const expires = this.lifetime === ON_DATE ? new Date(this.time).toISOString() : this.lifetime || undefined;
     const response = await send(this.path, { method: 'POST', json: { name: this.name || undefined, expires, limit: this.limitText } });
     return { ...(await response.json()), bucket: this.forBucket ? this.bucket : undefined };

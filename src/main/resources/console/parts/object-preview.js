@@ -1,6 +1,6 @@
 import { html } from 'lit';
 import { count } from '../format.js';
-import { address } from '../s3.js';
+import { address, s3 } from '../s3.js';
 import { empty, errorNote, waiting } from './blocks.js';
 import { Part } from './part.js';
 
@@ -37,6 +37,9 @@ class Preview extends Part {
 
   /** @param {Map<string, unknown>} changed */
   willUpdate(changed) {
+    if (changed.has('facts')) {
+      this.failure = undefined;
+    }
     if (changed.has('facts') && this.isText) {
       this.text = undefined;
       void this.read();
@@ -52,12 +55,22 @@ class Preview extends Part {
       const encoded = this.facts.metadata.some(({ name }) => name === 'content-encoding');
       const response = await fetch(this.url, { headers: encoded ? {} : { Range: `bytes=0-${MAX_TEXT_BYTES - 1}` } });
       if (!response.ok) {
-        throw new Error(`The server returned status ${response.status}.`);
+        await this.explain();
+        return;
       }
       this.text = await readStart(response);
     } catch (failure) {
       this.failure = failure;
     }
+  }
+
+  /** Shows why the content could not be loaded. Elements such as images do not reveal the server's error. */
+  async explain() {
+    const probe = { query: { versionId: this.version }, headers: { Range: 'bytes=0-0' } };
+    this.failure = await s3('GET', this.bucket, this.key, probe).then(
+      () => 'The browser cannot show this object',
+      (failure) => failure,
+    );
   }
 
   render() {
@@ -72,20 +85,20 @@ class Preview extends Part {
     if (facts.size === 0) {
       return empty('file', 'Empty', 'This object is empty.');
     }
+    if (this.failure) {
+      return errorNote(this.failure);
+    }
     if (IMAGES.test(facts.type)) {
-      return html`<img src=${this.url} alt="" />`;
+      return html`<img src=${this.url} alt="" @error=${this.explain} />`;
     }
     if (facts.type.startsWith('video/')) {
-      return html`<video src=${this.url} controls preload="metadata"></video>`;
+      return html`<video src=${this.url} controls preload="metadata" @error=${this.explain}></video>`;
     }
     if (facts.type.startsWith('audio/')) {
-      return html`<audio src=${this.url} controls preload="metadata"></audio>`;
+      return html`<audio src=${this.url} controls preload="metadata" @error=${this.explain}></audio>`;
     }
     if (!this.isText) {
       return empty('file', 'No preview', 'Download the object to view it.');
-    }
-    if (this.failure) {
-      return errorNote(this.failure);
     }
     const truncated = facts.size > MAX_TEXT_BYTES || this.text?.length === MAX_TEXT_BYTES;
     const more = truncated ? html`<p class="pager">Only the start of the text is shown.</p>` : '';

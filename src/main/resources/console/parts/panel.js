@@ -1,11 +1,12 @@
 import { html, nothing } from 'lit';
+import { readSetting, writeSetting } from '../settings.js';
 import { waiting } from './blocks.js';
 import { problem } from './dialog.js';
 import { Part } from './part.js';
 import { toast } from './toast.js';
 
 /**
- * Base class for a panel that loads, edits and saves one bucket setting. Subclasses implement read(), form() and write().
+ * Base class for a panel that loads, edits and saves one bucket setting. Subclasses implement parse(), form() and serialize().
  * @template Value
  */
 export class Panel extends Part {
@@ -22,6 +23,8 @@ export class Panel extends Part {
   bucket = '';
   /** Incremented when another panel saves, so that this panel reloads. */
   turn = 0;
+  /** The setting's name in S3. */
+  subresource = '';
   heading = '';
   /** A one-sentence description of the setting. @type {unknown} */
   description = nothing;
@@ -32,17 +35,37 @@ export class Panel extends Part {
   busy = false;
   /** @type {unknown} */
   failure = undefined;
+  /** The ETag of the stored value. */
+  #etag = '';
   #requests = 0;
   /** The number of the request whose response is shown. A late response to an earlier request is ignored. */
   #shownRequest = 0;
 
-  /** @returns {Promise<Value>} */
+  /** @returns {Promise<{ value: Value, etag: string }>} */
   async read() {
-    throw new Error('Subclasses must implement read()');
+    const { root, text, etag } = await readSetting(this.bucket, this.subresource);
+    return { value: await this.parse(root, text), etag };
   }
 
-  /** @param {Value} _value */
-  async write(_value) {}
+  /** @param {Value} value @param {string} etag */
+  async write(value, etag) {
+    await writeSetting(this.bucket, this.subresource, await this.serialize(value), etag);
+  }
+
+  /** @param {Element | undefined} _root undefined if the setting is not configured @param {string} text @returns {Value | Promise<Value>} */
+  parse(_root, text) {
+    return /** @type {Value} */ (text);
+  }
+
+  /** Returns the document to store, or an empty string to remove the setting. @param {Value} value @returns {string | Promise<string>} */
+  serialize(value) {
+    return String(value);
+  }
+
+  /** Describes the result of saving, after the panel has reloaded. @param {Value} _saved */
+  outcome(_saved) {
+    return 'saved';
+  }
 
   /** Lets a subclass ask the user before a dangerous value is saved. @param {Value} _value @returns {Promise<boolean>} */
   async confirmSave(_value) {
@@ -56,25 +79,25 @@ export class Panel extends Part {
 
   /** @param {Map<string, unknown>} changed */
   willUpdate(changed) {
+    if (changed.has('bucket')) {
+      Object.assign(this, { value: undefined, stored: undefined });
+    }
     if (changed.has('bucket') || changed.has('turn')) {
       void this.load(!changed.has('bucket'));
     }
   }
 
-  /** @param {boolean} keepEdits keeps unsaved edits, unless the stored value that they are based on has changed */
+  /** @param {boolean} keepEdits keeps unsaved edits, together with the ETag of the value that they are based on */
   async load(keepEdits = false) {
     const request = ++this.#requests;
     try {
-      const stored = await this.read();
-      if (request < this.#shownRequest) {
+      const { value, etag } = await this.read();
+      if (request < this.#shownRequest || (keepEdits && this.changed)) {
         return;
       }
       this.#shownRequest = request;
-      if (!(keepEdits && this.changed && JSON.stringify(stored) === JSON.stringify(this.stored))) {
-        this.value = stored;
-      }
-      this.stored = stored;
-      this.failure = undefined;
+      this.#etag = etag;
+      Object.assign(this, { value, stored: value, failure: undefined });
     } catch (failure) {
       this.failure = failure;
     }
@@ -94,9 +117,9 @@ export class Panel extends Part {
     this.busy = true;
     this.failure = undefined;
     try {
-      await this.write(value);
+      await this.write(value, this.#etag);
       await this.load();
-      toast(`${this.heading}: saved.`);
+      toast(`${this.heading}: ${this.outcome(value)}.`);
       this.dispatchEvent(new Event('saved', { bubbles: true }));
     } catch (failure) {
       this.failure = failure;
@@ -107,6 +130,7 @@ export class Panel extends Part {
   reset() {
     this.value = this.stored;
     this.failure = undefined;
+    void this.load(true);
   }
 
   render() {

@@ -1,6 +1,6 @@
 import { html, nothing } from 'lit';
-import { admin } from '../api.js';
 import { bucketPolicy, PLACEHOLDER, pretty, requireBucketName } from '../policies.js';
+import { writeAdmin } from '../settings.js';
 import { Dialog } from './dialog.js';
 
 /** @typedef {{ name: string, warnings: string[] }} SavedPolicy */
@@ -23,8 +23,8 @@ export class PolicyDialog extends Dialog {
   collection = '';
   /** The name of the policy to edit, or empty for a new policy. */
   policy = '';
-  /** The names that a new policy must not have, because saving it would replace another policy. @type {string[]} */
-  taken = [];
+  /** The ETag of the policy to edit. */
+  etag = '';
   /** A sentence about the effect of saving. */
   hint = '';
   name = '';
@@ -57,11 +57,14 @@ export class PolicyDialog extends Dialog {
   }
 
   async act() {
-    if (this.taken.includes(this.name)) {
-      throw new Error(`A policy named ${this.name} already exists. Choose another name, or edit that policy`);
-    }
+    const conflict = this.policy ? undefined : `A policy named ${this.name} already exists. Choose another name, or edit that policy`;
     requireBucketName(this.text);
-    const saved = await admin(`${this.collection}/${encodeURIComponent(this.name)}`, { method: 'PUT', text: this.text });
+    const saved = await writeAdmin(
+      `${this.collection}/${encodeURIComponent(this.name)}`,
+      { method: 'PUT', text: this.text },
+      this.etag,
+      conflict,
+    );
     return { name: this.name, warnings: saved.warnings ?? [] };
   }
 }

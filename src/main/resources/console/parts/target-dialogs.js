@@ -1,6 +1,7 @@
 /** Dialogs that add, change and test a target. */
 import { html, nothing } from 'lit';
 import { admin } from '../api.js';
+import { readAdmin, writeAdmin } from '../settings.js';
 import { KINDS, OPTIONS, targetPath } from '../targets.js';
 import { note, waiting } from './blocks.js';
 import { Dialog } from './dialog.js';
@@ -12,6 +13,7 @@ import { FormDialog } from './form-dialog.js';
 class TargetDialog extends FormDialog {
   /** @type {Target | undefined} */
   stored = undefined;
+  etag = '';
 
   /** The name of the field that lists the allowed buckets. */
   get list() {
@@ -76,7 +78,8 @@ class TargetDialog extends FormDialog {
       .split(/[\s,]+/)
       .filter(Boolean);
     const json = { kind, options: this.editedOptions(), [list]: names?.length ? names : undefined };
-    await admin(targetPath(name.trim()), { method: this.stored ? 'PATCH' : 'POST', json });
+    const conflict = this.stored ? undefined : `A target named ${name} already exists. Choose another name, or edit that target`;
+    await writeAdmin(targetPath(name.trim()), { method: this.stored ? 'PATCH' : 'POST', json }, this.etag, conflict);
     return true;
   }
 }
@@ -93,11 +96,12 @@ const flagsOf = (options) =>
 export const addTarget = () =>
   new TargetDialog().ask({ heading: 'New target', action: 'Add target', initial: { kind: 'webhook', ...flagsOf({}) } });
 
-/** @param {Target} stored */
-export function editTarget(stored) {
-  const { name, kind, options, buckets, pairs } = stored;
+/** @param {string} name */
+export async function editTarget(name) {
+  const { value: stored, etag } = await readAdmin(targetPath(name));
+  const { kind, options, buckets, pairs } = stored;
   const initial = { ...options, ...flagsOf(options), name, kind, buckets: buckets.join(', '), pairs: pairs.join(', ') };
-  return new TargetDialog().ask({ heading: `Edit ${name}`, stored, initial });
+  return new TargetDialog().ask({ heading: `Edit ${name}`, stored, etag, initial });
 }
 
 class TestDialog extends Dialog {

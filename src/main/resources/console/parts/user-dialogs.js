@@ -6,6 +6,7 @@ import { date, sentence } from '../format.js';
 import { listBuckets } from '../objects.js';
 import { bucketPolicy } from '../policies.js';
 import { s3 } from '../s3.js';
+import { requireBucket } from '../settings.js';
 import { BUILTIN, pathOf } from '../users.js';
 import { note } from './blocks.js';
 import { copied, save } from './copy.js';
@@ -74,7 +75,9 @@ export class NewUserDialog extends Dialog {
         ${
           this.forBucket
             ? html`<label class="field indent"><span>Bucket</span>
-                <input list="all-buckets" spellcheck="false" autocapitalize="none" @input=${(/** @type {any} */ event) => {
+                <input list="all-buckets" spellcheck="false" autocapitalize="none" .value=${this.bucket} @input=${(
+                  /** @type {any} */ event,
+                ) => {
                   this.bucket = event.target.value.trim();
                 }} /><datalist id="all-buckets">${this.buckets.map((name) => html`<option value=${name}></option>`)}</datalist></label>`
             : nothing
@@ -88,6 +91,9 @@ export class NewUserDialog extends Dialog {
   }
 
   async act() {
+    if (this.forBucket) {
+      await requireBucket(this.bucket);
+    }
     const issued = await admin(pathOf('users', this.name), { method: 'PUT', json: { noKey: this.noKey || undefined } });
     // The secret key cannot be retrieved later, so it must be shown even if attaching the policy fails.
     const problem = await this.grant()

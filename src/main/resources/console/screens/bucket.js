@@ -1,21 +1,30 @@
 import { html } from 'lit';
 import { has, me } from '../api.js';
 import { PANELS } from '../panels/index.js';
-import { crumbs, heading, historyButton } from '../parts/blocks.js';
+import { crumbs, errorNote, heading, historyButton } from '../parts/blocks.js';
 import { deleteBucket, emptyBucket } from '../parts/bucket-dialogs.js';
 import { icon } from '../parts/icon.js';
 import { Part } from '../parts/part.js';
 import { go, link } from '../routes.js';
+import { requireBucket } from '../settings.js';
 
 /** Shows the bucket settings that this server supports. */
 class Bucket extends Part {
-  static properties = { route: { attribute: false }, turn: { state: true } };
+  static properties = { route: { attribute: false }, turn: { state: true }, missing: { state: true } };
 
   /** @type {import('../routes.js').Route} */
   route = { screen: 'bucket', name: '', path: '', query: {} };
   turn = 0;
+  /** The error if the bucket does not exist. @type {unknown} */
+  missing = undefined;
 
-  willUpdate() {
+  /** @param {Map<string, unknown>} changed */
+  willUpdate(changed) {
+    const { route } = this;
+    if (changed.has('route')) {
+      this.missing = undefined;
+      requireBucket(route.name).catch((missing) => route === this.route && Object.assign(this, { missing }));
+    }
     document.title = `${this.route.name} settings – Flare`;
   }
 
@@ -31,6 +40,9 @@ class Bucket extends Part {
       { name: 'Buckets', href: link('buckets') },
       { name, href: link('browse', name) },
     ];
+    if (this.missing) {
+      return html`${heading(crumbs(steps, 'Settings'))} ${errorNote(this.missing)}`;
+    }
     // Reload all panels, because several of them show parts of the policy.
     const saved = () => {
       this.turn++;

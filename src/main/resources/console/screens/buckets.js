@@ -1,9 +1,9 @@
 import { html, nothing } from 'lit';
-import { admin, me, ServerError } from '../api.js';
+import { admin, me, ServerError, send } from '../api.js';
 import { count, date, number, size } from '../format.js';
 import { listHistories } from '../history.js';
 import { listBuckets } from '../objects.js';
-import { empty, errorNote, heading, waitingRows } from '../parts/blocks.js';
+import { badge, empty, errorNote, heading, waitingRows } from '../parts/blocks.js';
 import { deleteBucket, emptyBucket, NewBucketDialog } from '../parts/bucket-dialogs.js';
 import { deletedBuckets } from '../parts/deleted-buckets.js';
 import { icon } from '../parts/icon.js';
@@ -33,6 +33,8 @@ class Buckets extends Part {
   lazyRows = new LazyRows(this);
   buckets = new Poll(this, (signal) => (me().administrator ? withSpace(signal) : listBuckets(signal)), 15);
   histories = new Poll(this, (signal) => (me().administrator ? listHistories(signal) : []), 15);
+  /** @type {Poll<string[]>} */
+  publicNames = new Poll(this, async (signal) => (await (await send('public-buckets', { signal })).json()).buckets, 60);
 
   firstUpdated() {
     document.title = 'Buckets – Flare';
@@ -55,7 +57,7 @@ class Buckets extends Part {
     if (denied || (all?.length === 0 && !me().administrator)) {
       return html`${heading('Buckets', denied ? nothing : create)} ${denied ? nothing : errorNote(failure)} ${this.openByName(denied)}`;
     }
-    return html`${heading('Buckets', create)} ${errorNote(failure ?? this.histories.failure)}
+    return html`${heading('Buckets', create)} ${errorNote(failure ?? this.histories.failure ?? this.publicNames.failure)}
       <div class="toolbar">
         <div class="find">${icon('search')}<input type="search" aria-label="Find a bucket" placeholder="Find a bucket" .value=${this.find} @input=${(
           /** @type {any} */ event,
@@ -125,7 +127,8 @@ class Buckets extends Part {
     ];
     const older = bucket.olderVersions ? `${number(bucket.olderVersions)} (${size(bucket.olderBytes ?? 0)})` : '–';
     return html`<tr>
-      <th scope="row"><a class="name" href=${link('browse', name)}>${icon('bucket')}<span>${name}</span></a></th>
+      <th scope="row"><a class="name" href=${link('browse', name)}>${icon('bucket')}<span>${name}</span></a>
+        ${this.publicNames.value?.includes(name) ? badge('Public', 'warn') : nothing}</th>
       ${
         counted
           ? html`<td class="extra muted">${bucket.owner}</td><td class="number extra">${number(bucket.objects ?? 0)}</td><td class="number">${size(bucket.bytes ?? 0)}</td>

@@ -1,5 +1,4 @@
 import { html } from 'lit';
-import { admin } from '../api.js';
 import { badge, empty, errorNote, heading, ifMayChange, waitingRows } from '../parts/blocks.js';
 import { Dialog } from '../parts/dialog.js';
 import { icon } from '../parts/icon.js';
@@ -7,6 +6,7 @@ import { tabs } from '../parts/identity.js';
 import { keyedList } from '../parts/keyed-list.js';
 import { Part, Poll } from '../parts/part.js';
 import { go, link } from '../routes.js';
+import { writeAdmin } from '../settings.js';
 import { allGroups, pathOf } from '../users.js';
 
 /** Lists the groups with their policies. */
@@ -18,7 +18,7 @@ class Groups extends Part {
   }
 
   async create() {
-    const name = await new NewGroupDialog().ask({ taken: this.groups.value?.map((group) => group.name) ?? [] });
+    const name = await new NewGroupDialog().ask();
     if (name) {
       go(link('group', name));
     }
@@ -60,8 +60,7 @@ class NewGroupDialog extends Dialog {
 
   heading = 'New group';
   action = 'Create group';
-  /** @type {string[]} */
-  taken = [];
+
   name = '';
 
   get ready() {
@@ -76,10 +75,7 @@ class NewGroupDialog extends Dialog {
   }
 
   async act() {
-    if (this.taken.includes(this.name)) {
-      throw new Error(`A group named ${this.name} already exists. Choose another name`);
-    }
-    await admin(pathOf('groups', this.name), { method: 'PUT' });
+    await writeAdmin(pathOf('groups', this.name), { method: 'PUT' }, '', `A group named ${this.name} already exists. Choose another name`);
     return this.name;
   }
 }

@@ -19,8 +19,7 @@ class Policies extends Part {
   }
 
   async create() {
-    const taken = this.policies.value?.map((policy) => policy.name) ?? [];
-    const saved = await new PolicyDialog().ask({ heading: 'New policy', action: 'Create policy', collection: 'policies', taken });
+    const saved = await new PolicyDialog().ask({ heading: 'New policy', action: 'Create policy', collection: 'policies' });
     if (saved) {
       if (saved.warnings.length > 0) {
         await confirm({ heading: 'The policy was saved with warnings', description: saved.warnings.map(sentence).join(' '), action: '' });
@@ -31,9 +30,7 @@ class Policies extends Part {
 
   render() {
     const all = this.policies.value;
-    const create = ifMayChange(
-      html`<button class="button primary" ?disabled=${all === undefined} @click=${this.create}>${icon('plus')}New policy</button>`,
-    );
+    const create = ifMayChange(html`<button class="button primary" @click=${this.create}>${icon('plus')}New policy</button>`);
     return html`${heading('Policies', create)} ${tabs('policies')} ${errorNote(this.policies.failure)}
       <section class="card" aria-label="Policies">
         <table aria-busy=${all === undefined}>

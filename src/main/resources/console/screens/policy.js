@@ -19,10 +19,9 @@ class PolicyScreen extends Detail {
   /** @param {NamedPolicy} policy */
   async edit({ name, document, users, groups }) {
     const hint = `A change applies immediately to ${count(users.length, 'user')} and to the members of ${count(groups.length, 'group')}.`;
-    const saved = await new PolicyDialog().ask({ heading: `Policy: ${name}`, collection: 'policies', policy: name, text: document, hint });
-    if (saved) {
-      await this.load(saved.warnings);
-    }
+    const { collection, etag } = this;
+    const saved = await new PolicyDialog().ask({ heading: `Policy: ${name}`, collection, policy: name, text: document, hint, etag });
+    await this.load(saved?.warnings);
   }
 
   /** @param {NamedPolicy} policy */

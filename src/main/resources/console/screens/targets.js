@@ -46,7 +46,7 @@ class Targets extends EventsScreen {
           <dt>ARN</dt><dd>${target.arns.map((arn) => html`<div><code>${arn}</code></div>`)}</dd>
         </dl>
         <div class="actions">
-          ${this.button('Test', () => testTarget(name))} ${kind in KINDS ? this.button('Edit', () => editTarget(target)) : nothing}
+          ${this.button('Test', () => testTarget(name))} ${kind in KINDS ? this.button('Edit', () => editTarget(name)) : nothing}
           ${this.confirmButton({
             heading: `Remove ${name}?`,
             description: 'The address and the credentials of the target are deleted. A target that a bucket uses cannot be removed.',

@@ -37,23 +37,23 @@ class UserScreen extends Detail {
     });
     if (done) {
       toast('The sessions have ended.');
+      await this.load();
     }
   }
 
   /** Saves an inline policy. @param {Partial<PolicyDialog>} values */
   async savePolicy(values) {
     const saved = await new PolicyDialog().ask({ collection: this.path('policies'), ...values });
-    if (saved) {
-      await this.load(saved.warnings);
-    }
+    await this.load(saved?.warnings);
   }
 
   /** @param {string} policy */
   async edit(policy) {
     try {
-      const text = await (await send(`admin/${this.path('policies', policy)}`)).text();
+      const response = await send(`admin/${this.path('policies', policy)}`);
+      const [text, etag] = [await response.text(), response.headers.get('ETag') ?? ''];
       const hint = 'This policy applies only to this user.';
-      await this.savePolicy({ heading: `Inline policy: ${policy}`, policy, text, hint, action: me().viewOnly ? '' : 'Save' });
+      await this.savePolicy({ heading: `Inline policy: ${policy}`, policy, text, etag, hint, action: me().viewOnly ? '' : 'Save' });
     } catch (failure) {
       this.failure = failure;
     }
@@ -96,7 +96,7 @@ class UserScreen extends Detail {
   permissions(user) {
     const attachment = (/** @type {string} */ policy) => this.path('attached-policies', policy);
     const attach = async () => (await attachPolicy(user.name, user.attachedPolicies, attachment)) && this.load();
-    const addInline = () => this.savePolicy({ heading: `New inline policy for ${user.name}`, taken: user.policies });
+    const addInline = () => this.savePolicy({ heading: `New inline policy for ${user.name}` });
     const inline = (/** @type {string} */ policy) =>
       row(
         `inline ${policy}`,

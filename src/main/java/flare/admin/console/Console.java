@@ -77,7 +77,7 @@ public final class Console {
     public record Server(
             S3Endpoint objects,
             LeaderProxy admin,
-MetadataReader metadata,
+            MetadataReader metadata,
             OwnKeys ownKeys,
             Optional<Logins> logins,
             BrowserLogins providers,
@@ -202,10 +202,16 @@ MetadataReader metadata,
                 Optional.of(request -> withLogin(
                         request, login -> body(request).thenCompose(body -> shares.handle(request, login, body))));
             case "search" -> Optional.of(request -> withLocalClient(request, SearchRoute::handle));
-            case "public-access" -> Optional.of(request -> withLocalClient(request, new PublicAccessRoute(server.metadata())::explain));
-case "public-buckets" -> Optional.of(request -> withLocalClient(request, new PublicAccessRoute(server.metadata())::list));
-case "encryption-key" -> Optional.of(request -> withLocalClient(request, new EncryptionKeyRoute(server.metadata(), server.objects().encryptionDefaults())::handle));
-case "zip" -> Optional.of(request -> withLocalClient(request, ZipRoute::handle));
+            case "public-access" ->
+                Optional.of(request -> withLocalClient(request, new PublicAccessRoute(server.metadata())::explain));
+            case "public-buckets" ->
+                Optional.of(request -> withLocalClient(request, new PublicAccessRoute(server.metadata())::list));
+            case "encryption-key" ->
+                Optional.of(request -> withLocalClient(
+                        request,
+                        new EncryptionKeyRoute(
+                                server.metadata(), server.objects().encryptionDefaults())::handle));
+            case "zip" -> Optional.of(request -> withLocalClient(request, ZipRoute::handle));
             default -> Optional.empty();
         };
     }
@@ -321,7 +327,9 @@ case "zip" -> Optional.of(request -> withLocalClient(request, ZipRoute::handle))
                             + "Log in with a key that has neither");
         }
         // The ETag of a target is a hash that covers its secrets, so it would let a viewer test guesses.
-return server.admin().handle(request.http().withUri(uri)).thenApply(response -> login.principal().mayManageKeys() ? response : response.removeHeader("ETag"));
+        return server.admin()
+                .handle(request.http().withUri(uri))
+                .thenApply(response -> login.principal().mayManageKeys() ? response : response.removeHeader("ETag"));
     }
 
     private CompletionStage<byte[]> body(ConsoleRequest request) {

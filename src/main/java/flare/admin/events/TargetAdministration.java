@@ -1,7 +1,5 @@
 package flare.admin.events;
 
-import flare.metadata.Command;
-import flare.model.setting.SettingCondition;
 import flare.admin.MetadataReader;
 import flare.admin.identity.UserAdministration;
 import flare.admin.json.target.TargetList;
@@ -11,11 +9,13 @@ import flare.admin.json.target.TargetTestResult;
 import flare.admin.replication.ReplicationAdministration;
 import flare.metadata.ChangeCommand;
 import flare.metadata.ChangeQuery;
+import flare.metadata.Command;
 import flare.metadata.CommitLimit;
 import flare.model.Fault;
 import flare.model.FlareException;
 import flare.model.change.Subscription;
 import flare.model.change.SubscriptionId;
+import flare.model.setting.SettingCondition;
 import flare.model.target.Target;
 import flare.model.target.TargetName;
 import flare.sync.events.send.Senders;
@@ -64,7 +64,8 @@ public final class TargetAdministration {
     }
 
     /** Fails with CONFLICT if a different target has the name. */
-    public CompletionStage<TargetStatus> add(TargetName name, TargetRequest request, Optional<SettingCondition> condition) {
+    public CompletionStage<TargetStatus> add(
+            TargetName name, TargetRequest request, Optional<SettingCondition> condition) {
         Target requested = UserAdministration.validated(() -> parse(request, "").toTarget(name));
         return reader.read(new ChangeQuery.GetTarget(name)).thenCompose(stored -> {
             // At a lower feature level, the same request has stored a target for all buckets.
@@ -83,7 +84,8 @@ public final class TargetAdministration {
     }
 
     /** Adds or replaces a target. {@link TargetDefinition#replace} describes what is kept. */
-    public CompletionStage<TargetStatus> replace(TargetName name, TargetRequest request, Optional<SettingCondition> condition) {
+    public CompletionStage<TargetStatus> replace(
+            TargetName name, TargetRequest request, Optional<SettingCondition> condition) {
         TargetDefinition definition = UserAdministration.validated(() -> parse(request, ""));
         return reader.read(new ChangeQuery.GetTarget(name))
                 .thenApply(stored -> UserAdministration.validated(
@@ -95,7 +97,8 @@ public final class TargetAdministration {
      * Changes the parts of a target that the request contains. The whole target is stored again, so that the address
      * from one update cannot be combined with the secret from a concurrent update.
      */
-    public CompletionStage<TargetStatus> update(TargetName name, TargetRequest request, Optional<SettingCondition> condition) {
+    public CompletionStage<TargetStatus> update(
+            TargetName name, TargetRequest request, Optional<SettingCondition> condition) {
         return get(name)
                 .thenApply(stored -> UserAdministration.validated(
                         () -> parse(request, stored.kind().label()).applyTo(stored)))
@@ -105,7 +108,9 @@ public final class TargetAdministration {
     /** Returns the target as it was before the removal. Fails with IN_USE while a bucket uses the target. */
     public CompletionStage<TargetStatus> remove(TargetName name, Optional<SettingCondition> condition) {
         return show(name)
-                .thenCompose(target -> CommitLimit.submitAdmin(reader.metadata(), Command.Conditional.of(condition, new ChangeCommand.RemoveTarget(name)))
+                .thenCompose(target -> CommitLimit.submitAdmin(
+                                reader.metadata(),
+                                Command.Conditional.of(condition, new ChangeCommand.RemoveTarget(name)))
                         .thenApply(done -> target));
     }
 
@@ -124,7 +129,9 @@ public final class TargetAdministration {
         Senders.findMissingLibrary(target.kind()).ifPresent(reason -> {
             throw new FlareException(Fault.NOT_IMPLEMENTED, "Cannot use the " + target + ": " + reason);
         });
-        return CommitLimit.submitAdmin(reader.metadata(), Command.Conditional.of(condition, new ChangeCommand.SetTarget(target, replace)))
+        return CommitLimit.submitAdmin(
+                        reader.metadata(),
+                        Command.Conditional.of(condition, new ChangeCommand.SetTarget(target, replace)))
                 .thenCompose(done -> show(target.name()));
     }
 

@@ -153,7 +153,8 @@ public final class AdminPort {
                 new UserRoutes(api.identity(), api.reader()),
                 new PolicyRoutes(api.identity().policies(), api.reader()),
                 new GroupRoutes(api.identity().groups(), api.reader()),
-                new TargetRoutes(new TargetAdministration(api.reader(), api.replication()), blocking(system), api.reader()),
+                new TargetRoutes(
+                        new TargetAdministration(api.reader(), api.replication()), blocking(system), api.reader()),
                 new ApplyRoutes(api.declarations(), slow),
                 new ReplicationRoutes(api.replication(), slow, blocking(system)),
                 new UserImportRoutes(api.userImports(), slow),

@@ -1,15 +1,15 @@
 package flare.admin.http;
 
-import flare.model.setting.SettingCondition;
-import flare.admin.MetadataReader;
-import flare.model.setting.SettingRef;
 import flare.admin.BucketDocuments;
+import flare.admin.MetadataReader;
 import flare.admin.SpaceAdministration;
 import flare.admin.json.BucketQuota;
 import flare.admin.json.SpaceStatus;
 import flare.metadata.Query;
 import flare.model.BucketName;
 import flare.model.Quota;
+import flare.model.setting.SettingCondition;
+import flare.model.setting.SettingRef;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -60,7 +60,8 @@ final class BucketRoutes extends ConditionalRoutes {
 
     private Route quota(QueryParameters query) {
         return concat(
-                getOrHead(() -> getWithEtag(quotaOf(query), () -> json(space.usage(bucket(query.allowOnly("bucket")))))),
+                getOrHead(() ->
+                        getWithEtag(quotaOf(query), () -> json(space.usage(bucket(query.allowOnly("bucket")))))),
                 post(() -> conditionally(
                         quotaOf(query),
                         condition -> setQuota(query.allowOnly("bucket", "max-bytes", "max-objects"), condition))));
@@ -81,7 +82,8 @@ final class BucketRoutes extends ConditionalRoutes {
                         bucket,
                         new Quota(
                                 limit(query, "max-bytes", old.maxBytes()),
-                                limit(query, "max-objects", old.maxObjects())), condition));
+                                limit(query, "max-objects", old.maxObjects())),
+                        condition));
     }
 
     private static Optional<Long> limit(QueryParameters query, String name, Optional<Long> current) {

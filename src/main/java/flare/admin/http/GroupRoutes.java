@@ -1,9 +1,9 @@
 package flare.admin.http;
 
 import flare.admin.MetadataReader;
-import flare.model.setting.SettingRef;
 import flare.admin.identity.GroupAdministration;
 import flare.admin.identity.UserAdministration;
+import flare.model.setting.SettingRef;
 import flare.model.user.GroupName;
 import flare.model.user.PolicyName;
 import flare.model.user.UserName;
@@ -29,7 +29,9 @@ final class GroupRoutes extends ConditionalRoutes {
 
     private Route group(GroupName group) {
         SettingRef setting = new SettingRef(SettingRef.Kind.GROUP, group.value());
-return concat(pathEnd(() -> concat(getWithEtag(setting,() -> json(groups.show(group))),
+        return concat(
+                pathEnd(() -> concat(
+                        getWithEtag(setting, () -> json(groups.show(group))),
                         put(() -> conditionally(setting, condition -> groups.add(group, condition))),
                         delete(() -> conditionally(setting, condition -> groups.remove(group, condition))))),
                 under("/members", () -> segment(name -> pathEnd(() -> member(group, UserRoutes.userName(name))))),

@@ -1,8 +1,8 @@
 package flare.admin.http;
 
 import flare.admin.MetadataReader;
-import flare.model.setting.SettingRef;
 import flare.admin.identity.PolicyAdministration;
+import flare.model.setting.SettingRef;
 import flare.model.user.PolicyName;
 import org.apache.pekko.http.javadsl.server.Route;
 
@@ -26,8 +26,10 @@ final class PolicyRoutes extends ConditionalRoutes {
 
     private Route policy(PolicyName name) {
         SettingRef setting = new SettingRef(SettingRef.Kind.POLICY, name.value());
-return concat(getWithEtag(setting, () -> json(policies.show(name))),
-                put(() -> withBody(body -> conditionally(setting, condition -> policies.put(name, body.bytes(), condition)))),
+        return concat(
+                getWithEtag(setting, () -> json(policies.show(name))),
+                put(() -> withBody(
+                        body -> conditionally(setting, condition -> policies.put(name, body.bytes(), condition)))),
                 delete(() -> conditionally(setting, condition -> policies.remove(name, condition))));
     }
 }

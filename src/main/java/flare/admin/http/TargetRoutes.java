@@ -1,16 +1,15 @@
 package flare.admin.http;
 
-import java.util.function.BiFunction;
-import java.util.Optional;
-import flare.model.setting.SettingCondition;
 import flare.admin.MetadataReader;
-import flare.model.setting.SettingRef;
 import flare.admin.events.TargetAdministration;
 import flare.admin.json.target.TargetRequest;
+import flare.model.setting.SettingCondition;
+import flare.model.setting.SettingRef;
 import flare.model.target.TargetName;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
-import java.util.function.Function;
+import java.util.function.BiFunction;
 import org.apache.pekko.http.javadsl.server.Route;
 
 /** Notification and replication targets. */
@@ -35,15 +34,21 @@ final class TargetRoutes extends ConditionalRoutes {
 
     private Route target(TargetName name) {
         SettingRef setting = new SettingRef(SettingRef.Kind.TARGET, name.value());
-return concat(pathEnd(() -> concat(getWithEtag(setting,() -> json(targets.show(name))),
+        return concat(
+                pathEnd(() -> concat(
+                        getWithEtag(setting, () -> json(targets.show(name))),
                         post(() -> withRequest(setting, (request, condition) -> targets.add(name, request, condition))),
-                        put(() -> withRequest(setting, (request, condition) -> targets.replace(name, request, condition))),
-                        patch(() -> withRequest(setting, (request, condition) -> targets.update(name, request, condition))),
+                        put(() -> withRequest(
+                                setting, (request, condition) -> targets.replace(name, request, condition))),
+                        patch(() ->
+                                withRequest(setting, (request, condition) -> targets.update(name, request, condition))),
                         delete(() -> conditionally(setting, condition -> targets.remove(name, condition))))),
                 postJson("/test", () -> targets.test(name, blocking)));
     }
 
-    private Route withRequest(SettingRef setting, BiFunction<TargetRequest, Optional<SettingCondition>, CompletionStage<?>> service) {
-        return withBody(body -> conditionally(setting, condition -> service.apply(body.parse(TargetRequest.class), condition)));
+    private Route withRequest(
+            SettingRef setting, BiFunction<TargetRequest, Optional<SettingCondition>, CompletionStage<?>> service) {
+        return withBody(body ->
+                conditionally(setting, condition -> service.apply(body.parse(TargetRequest.class), condition)));
     }
 }

@@ -1,7 +1,6 @@
 package flare.admin.http;
 
 import flare.admin.MetadataReader;
-import flare.model.setting.SettingRef;
 import flare.admin.identity.AccessExplainer;
 import flare.admin.identity.AccessKeyAdministration;
 import flare.admin.identity.IdentityAdministration;
@@ -14,6 +13,7 @@ import flare.admin.json.user.Trust;
 import flare.http.AuditAttribute;
 import flare.model.Fault;
 import flare.model.FlareException;
+import flare.model.setting.SettingRef;
 import flare.model.user.PolicyName;
 import flare.model.user.UserName;
 import java.util.ArrayList;
@@ -74,7 +74,8 @@ final class UserRoutes extends ConditionalRoutes {
 
     private Route profile(UserName user, AdminBody body) {
         SettingRef setting = new SettingRef(SettingRef.Kind.USER, user.value());
-return concat(getWithEtag(setting, () -> json(users.show(user))),
+        return concat(
+                getWithEtag(setting, () -> json(users.show(user))),
                 put(() -> issued(users.add(user, body.parse(NewUser.class)))),
                 delete(() -> conditionally(setting, condition -> users.remove(user, condition))));
     }
@@ -116,7 +117,8 @@ return concat(getWithEtag(setting, () -> json(users.show(user))),
     /** A PUT without a body stores a copy of the built-in policy of that name. */
     private Route policy(UserName user, PolicyName policy, AdminBody body) {
         SettingRef setting = new SettingRef(SettingRef.Kind.USER_POLICY, user.value(), policy.value());
-return concat(getWithEtag(setting, () -> onSuccess(users.policy(user, policy), this::storedJson)),
+        return concat(
+                getWithEtag(setting, () -> onSuccess(users.policy(user, policy), this::storedJson)),
                 put(() -> conditionally(setting, condition -> users.setPolicy(user, policy, body.bytes(), condition))),
                 delete(() -> conditionally(setting, condition -> users.removePolicy(user, policy, condition))));
     }

@@ -1,18 +1,18 @@
 package flare.admin.identity;
 
-import java.util.Optional;
-import flare.model.setting.SettingCondition;
 import flare.admin.json.user.GroupList;
 import flare.admin.json.user.GroupStatus;
 import flare.auth.iam.PolicyService;
 import flare.model.Fault;
 import flare.model.FlareException;
+import flare.model.setting.SettingCondition;
 import flare.model.user.Change;
 import flare.model.user.GroupInfo;
 import flare.model.user.GroupName;
 import flare.model.user.PolicyName;
 import flare.model.user.UserName;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
@@ -47,7 +47,8 @@ public final class GroupAdministration {
 
     /** Returns the group as it was before the removal. Fails with IN_USE while the group has members. */
     public CompletionStage<GroupStatus> remove(GroupName name, Optional<SettingCondition> condition) {
-        return show(name).thenCompose(group -> policies.when(condition).removeGroup(name).thenApply(done -> group));
+        return show(name)
+                .thenCompose(group -> policies.when(condition).removeGroup(name).thenApply(done -> group));
     }
 
     public CompletionStage<GroupStatus> addMember(GroupName name, UserName user) {

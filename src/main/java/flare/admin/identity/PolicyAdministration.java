@@ -2,13 +2,13 @@ package flare.admin.identity;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import flare.model.setting.SettingCondition;
 import flare.admin.json.user.PolicyList;
 import flare.admin.json.user.PolicyStatus;
 import flare.auth.iam.PolicyService;
 import flare.auth.policy.BuiltinPolicy;
 import flare.model.Fault;
 import flare.model.FlareException;
+import flare.model.setting.SettingCondition;
 import flare.model.user.GroupName;
 import flare.model.user.NamedPolicy;
 import flare.model.user.PolicyName;
@@ -89,7 +89,8 @@ public final class PolicyAdministration {
             throw new FlareException(Fault.INVALID_ARGUMENT, "Policy '" + name + "' is empty. Provide its JSON");
         }
         UserPolicies.Checked checked = UserPolicies.validate(name, json);
-        return policies.when(condition).putPolicy(name, checked.document())
+        return policies.when(condition)
+                .putPolicy(name, checked.document())
                 .thenCompose(done -> show(name))
                 .thenApply(policy -> policy.withWarnings(checked.warnings()));
     }
@@ -97,7 +98,9 @@ public final class PolicyAdministration {
     /** Returns the policy as it was before the removal. Fails with IN_USE while a user or a group has the policy. */
     public CompletionStage<PolicyStatus> remove(PolicyName name, Optional<SettingCondition> condition) {
         requireNotBuiltin(name, "removed. Detach it from its users and groups instead");
-        return show(name).thenCompose(policy -> policies.when(condition).removePolicy(name).thenApply(done -> policy));
+        return show(name)
+                .thenCompose(
+                        policy -> policies.when(condition).removePolicy(name).thenApply(done -> policy));
     }
 
     private static void requireNotBuiltin(PolicyName name, String ending) {

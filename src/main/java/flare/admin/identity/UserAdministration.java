@@ -1,6 +1,5 @@
 package flare.admin.identity;
 
-import flare.model.setting.SettingCondition;
 import flare.admin.json.user.IssuedKey;
 import flare.admin.json.user.NewUser;
 import flare.admin.json.user.Trust;
@@ -13,6 +12,7 @@ import flare.model.BucketInfo.Document;
 import flare.model.CanonicalId;
 import flare.model.Fault;
 import flare.model.FlareException;
+import flare.model.setting.SettingCondition;
 import flare.model.user.AccessCredentials;
 import flare.model.user.AccessKeyText;
 import flare.model.user.Change;
@@ -178,14 +178,16 @@ public final class UserAdministration {
     }
 
     /** Stores an inline policy. If {@code json} is empty, stores a copy of the built-in policy named {@code policy}. */
-    public CompletionStage<UserStatus> setPolicy(UserName name, PolicyName policy, byte[] json, Optional<SettingCondition> condition) {
+    public CompletionStage<UserStatus> setPolicy(
+            UserName name, PolicyName policy, byte[] json, Optional<SettingCondition> condition) {
         UserPolicies.Checked checked = UserPolicies.validate(policy, json);
         return update(name, user -> users.setPolicy(user.id(), policy, Optional.of(checked.document()), condition))
                 .thenApply(user -> user.withWarnings(checked.warnings()));
     }
 
-    public CompletionStage<UserStatus> removePolicy(UserName name, PolicyName policy, Optional<SettingCondition> condition) {
- return update(name, user -> users.setPolicy(user.id(), policy, Optional.empty(), condition));
+    public CompletionStage<UserStatus> removePolicy(
+            UserName name, PolicyName policy, Optional<SettingCondition> condition) {
+        return update(name, user -> users.setPolicy(user.id(), policy, Optional.empty(), condition));
     }
 
     CompletionStage<UserStatus> update(UserName name, Function<UserInfo, CompletionStage<Void>> change) {

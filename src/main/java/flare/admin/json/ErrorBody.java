@@ -19,13 +19,19 @@ public record ErrorBody(String error) {
                     NO_SUCH_POLICY,
                     NO_SUCH_TARGET,
                     NO_SUCH_KMS_KEY,
- NO_SUCH_GROUP -> 404;
-            case CONFLICT, BUCKET_NOT_READY, IN_USE, USER_ALREADY_EXISTS, ACCESS_KEY_ALREADY_EXISTS, KMS_KEY_EXISTS, KMS_KEY_DISABLED, LIMIT_EXCEEDED ->
-                409;
+                    NO_SUCH_GROUP -> 404;
+            case CONFLICT,
+                    BUCKET_NOT_READY,
+                    IN_USE,
+                    USER_ALREADY_EXISTS,
+                    ACCESS_KEY_ALREADY_EXISTS,
+                    KMS_KEY_EXISTS,
+                    KMS_KEY_DISABLED,
+                    LIMIT_EXCEEDED -> 409;
             case ACCESS_DENIED -> 403;
             case METHOD_NOT_ALLOWED -> 405;
             case CURSOR_EXPIRED -> 410;
-case PRECONDITION_FAILED -> 412;
+            case PRECONDITION_FAILED -> 412;
             case INVALID_ARGUMENT,
                     INVALID_REQUEST,
                     INVALID_BUCKET_NAME,

@@ -1,6 +1,5 @@
 package flare.admin.minio;
 
-import java.util.Optional;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import flare.config.InvalidSettingException;
 import flare.config.MinioBehavior;
@@ -10,6 +9,7 @@ import flare.model.Fault;
 import flare.model.FlareException;
 import flare.model.target.TargetName;
 import java.nio.charset.StandardCharsets;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;

@@ -48,11 +48,13 @@ final class PolicyCalls {
                     // Keep the mark of an import, so that the next import still recognizes the policy.
                     SentPolicy.Translated translated =
                             sent.toStored(NamedPolicy.MAX_BYTES, old.flatMap(ImportedNames::mark));
-                    return administration.put(name, translated.document(), Optional.empty()).thenApply(stored -> {
-                        // MinIO's clients cannot show warnings.
-                        translated.warnings().forEach(warning -> LOG.warn("Policy '{}': {}", name, warning));
-                        return AdminResponses.OK;
-                    });
+                    return administration
+                            .put(name, translated.document(), Optional.empty())
+                            .thenApply(stored -> {
+                                // MinIO's clients cannot show warnings.
+                                translated.warnings().forEach(warning -> LOG.warn("Policy '{}': {}", name, warning));
+                                return AdminResponses.OK;
+                            });
                 });
     }
 

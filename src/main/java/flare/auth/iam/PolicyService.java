@@ -1,11 +1,11 @@
 package flare.auth.iam;
 
 import flare.metadata.Command;
-import flare.model.setting.SettingCondition;
 import flare.metadata.IdentityCommand;
 import flare.metadata.Query;
 import flare.model.BucketInfo.Document;
 import flare.model.CanonicalId;
+import flare.model.setting.SettingCondition;
 import flare.model.user.Change;
 import flare.model.user.GroupInfo;
 import flare.model.user.GroupName;
@@ -31,7 +31,7 @@ public final class PolicyService {
 
     private final IdentityStore store;
     private final UserService users;
- private final Optional<SettingCondition> condition;
+    private final Optional<SettingCondition> condition;
 
     PolicyService(IdentityStore store, UserService users, Optional<SettingCondition> condition) {
         this.store = store;

@@ -1,6 +1,5 @@
 package flare.auth.iam;
 
-import flare.model.setting.SettingCondition;
 import flare.metadata.Command;
 import flare.metadata.IdentityCommand;
 import flare.metadata.Metadata;
@@ -10,6 +9,7 @@ import flare.model.BucketInfo.Document;
 import flare.model.CanonicalId;
 import flare.model.Fault;
 import flare.model.FlareException;
+import flare.model.setting.SettingCondition;
 import flare.model.user.AccessCredentials;
 import flare.model.user.Change;
 import flare.model.user.ExternalLogin;
@@ -169,10 +169,10 @@ public final class UserService {
 
     /** Removes a user with all keys and policies. The user's buckets and objects remain and keep their owner id. */
     public CompletionStage<Void> remove(CanonicalId user) {
- return remove(user, Optional.empty());
-}
+        return remove(user, Optional.empty());
+    }
 
- public CompletionStage<Void> remove(CanonicalId user, Optional<SettingCondition> condition) {
+    public CompletionStage<Void> remove(CanonicalId user, Optional<SettingCondition> condition) {
         return find(user)
                 .thenCompose(
                         found -> found.map(new BucketPrincipals(store)::bindTo).orElseGet(CompletableFuture::allOf))
@@ -213,10 +213,12 @@ public final class UserService {
      */
     public CompletionStage<Void> setPolicy(CanonicalId user, PolicyName name, Optional<byte[]> document) {
         return setPolicy(user, name, document, Optional.empty());
-}
+    }
 
- public CompletionStage<Void> setPolicy(CanonicalId user, PolicyName name, Optional<byte[]> document, Optional<SettingCondition> condition) {
-return store.submit(Command.Conditional.of(condition, new Command.SetUserPolicy(user, name, document.map(Document::new))));
+    public CompletionStage<Void> setPolicy(
+            CanonicalId user, PolicyName name, Optional<byte[]> document, Optional<SettingCondition> condition) {
+        return store.submit(
+                Command.Conditional.of(condition, new Command.SetUserPolicy(user, name, document.map(Document::new))));
     }
 
     /** Works like {@link #create}, and also attaches {@link PolicyName#OWN_KEYS} if the feature level allows it. */
@@ -326,12 +328,14 @@ return store.submit(Command.Conditional.of(condition, new Command.SetUserPolicy(
 
     /** Records and submits a revocation, so that no login with an earlier token can undo it. */
     CompletionStage<Void> revoke(CanonicalId id, Command<Command.Done> command) {
-return revoke(id, command, Optional.empty());
-}
+        return revoke(id, command, Optional.empty());
+    }
 
- private CompletionStage<Void> revoke(CanonicalId id, Command<Command.Done> command, Optional<SettingCondition> condition) {
-        Function<UserService, CompletionStage<Void>> step =
-                users -> users.revocations.record(id, command).thenCompose(recorded -> users.store.submit(Command.Conditional.of(condition, command)));
+    private CompletionStage<Void> revoke(
+            CanonicalId id, Command<Command.Done> command, Optional<SettingCondition> condition) {
+        Function<UserService, CompletionStage<Void>> step = users -> users.revocations
+                .record(id, command)
+                .thenCompose(recorded -> users.store.submit(Command.Conditional.of(condition, command)));
         return find(id).thenCompose(found -> found.flatMap(user -> RevocationRecords.lockPurpose(user, command)
                         .map(purpose -> withAccountLock(RevocationRecords.account(user), purpose, step)))
                 .orElseGet(() -> step.apply(this)));

@@ -1,7 +1,5 @@
 package flare.object.service;
 
-import flare.model.setting.SettingCondition;
-import flare.model.setting.SettingRef;
 import flare.metadata.ChangeCommand;
 import flare.metadata.ChangeQuery;
 import flare.metadata.Command;
@@ -22,6 +20,8 @@ import flare.model.change.Destination;
 import flare.model.change.Purpose;
 import flare.model.lifecycle.LifecycleRules;
 import flare.model.replica.ReplicationStatus;
+import flare.model.setting.SettingCondition;
+import flare.model.setting.SettingRef;
 import flare.model.target.Target;
 import flare.model.target.TargetKind;
 import flare.model.target.TargetName;
@@ -52,7 +52,7 @@ public final class MetadataBucketService implements BucketService {
     private final Buckets buckets;
     private final RulesCache<LifecycleRules> lifecycles;
     private final ReplicationStatuses statuses;
- private final Optional<SettingCondition> condition;
+    private final Optional<SettingCondition> condition;
 
     public MetadataBucketService(ObjectEnvironment environment) {
         this.environment = environment;

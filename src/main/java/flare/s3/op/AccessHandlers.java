@@ -132,7 +132,8 @@ public final class AccessHandlers {
             Ownership ownership = parseOwnership(document);
             return buckets.withBucket(name, bucket -> {
                 requireNoGrants(BucketAccess.of(bucket, EnumSet.of(DocumentKind.ACL)), ownership);
-                return buckets.setDocument(name.in(bucket), DocumentKind.OWNERSHIP_CONTROLS, bytes(ownership.label()), 200);
+                return buckets.setDocument(
+                        name.in(bucket), DocumentKind.OWNERSHIP_CONTROLS, bytes(ownership.label()), 200);
             });
         });
     }

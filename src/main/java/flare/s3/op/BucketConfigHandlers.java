@@ -127,7 +127,6 @@ public final class BucketConfigHandlers {
             int status) {
         return bodies.read(request)
                 .thenApply(normalize)
-                .thenCompose(stored ->
-                        buckets.setDocument(bucket, kind, stored, status));
+                .thenCompose(stored -> buckets.setDocument(bucket, kind, stored, status));
     }
 }

@@ -1,6 +1,5 @@
 package flare.s3.op;
 
-import org.apache.pekko.http.javadsl.model.AttributeKey;
 import flare.auth.policy.AccessRequest;
 import flare.config.MinioBehavior;
 import flare.config.Settings;
@@ -34,6 +33,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import org.apache.pekko.http.javadsl.model.AttributeKey;
 import org.apache.pekko.http.javadsl.model.HttpHeader;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.headers.RawHeader;
@@ -42,9 +42,9 @@ import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 public final class BucketHandlers {
 
     /** The listed buckets, for callers in this process. */
- public static final AttributeKey<S3Xml.BucketPage> LISTING = AttributeKey.create("buckets", S3Xml.BucketPage.class);
+    public static final AttributeKey<S3Xml.BucketPage> LISTING = AttributeKey.create("buckets", S3Xml.BucketPage.class);
 
-private static final int MAX_BUCKETS = 10_000;
+    private static final int MAX_BUCKETS = 10_000;
     /** The only region in which S3 returns 200 if the owner creates an existing bucket again. */
     private static final String LEGACY_REGION = "us-east-1";
 
@@ -104,11 +104,15 @@ private static final int MAX_BUCKETS = 10_000;
     }
 
     CompletionStage<HttpResponse> setDocument(BucketRef name, DocumentKind kind, byte[] document, int status) {
-return withBucket(name, bucket -> buckets.when(name.condition()).setDocument(bucket.id(), kind, Optional.of(document))).thenApply(done -> Responses.empty(status));
+        return withBucket(
+                        name,
+                        bucket -> buckets.when(name.condition()).setDocument(bucket.id(), kind, Optional.of(document)))
+                .thenApply(done -> Responses.empty(status));
     }
 
     public CompletionStage<HttpResponse> deleteDocument(BucketRef name, DocumentKind kind) {
-        return withBucket(name, bucket -> buckets.when(name.condition()).setDocument(bucket.id(), kind, Optional.empty()))
+        return withBucket(
+                        name, bucket -> buckets.when(name.condition()).setDocument(bucket.id(), kind, Optional.empty()))
                 .thenApply(done -> Responses.empty(204));
     }
 

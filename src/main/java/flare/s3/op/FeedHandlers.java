@@ -75,7 +75,9 @@ public final class FeedHandlers {
 
     public CompletionStage<HttpResponse> deleteConfig(BucketRef name) {
         return buckets.withBucket(
-                name, bucket -> feed.setRetention(bucket, Optional.empty(), name.condition()).thenApply(done -> Responses.empty(204)));
+                name,
+                bucket -> feed.setRetention(bucket, Optional.empty(), name.condition())
+                        .thenApply(done -> Responses.empty(204)));
     }
 
     static FeedRetention parse(byte[] document) {

@@ -68,13 +68,16 @@ public final class LifecycleHandlers {
         return bodies.read(request).thenCompose(document -> {
             LifecycleRules rules =
                     LifecycleXml.parse(document, minimumSize, minio.has(MinioBehavior.Rule.LIFECYCLE_FORMS));
-            return buckets.withBucket(name, bucket -> service.when(name.condition()).setLifecycle(bucket.id(), Optional.of(rules)))
+            return buckets.withBucket(
+                            name,
+                            bucket -> service.when(name.condition()).setLifecycle(bucket.id(), Optional.of(rules)))
                     .thenApply(done -> Responses.empty(200).addHeader(minimumSize(rules)));
         });
     }
 
     public CompletionStage<HttpResponse> delete(BucketRef name) {
-        return buckets.withBucket(name, bucket -> service.when(name.condition()).setLifecycle(bucket.id(), Optional.empty()))
+        return buckets.withBucket(
+                        name, bucket -> service.when(name.condition()).setLifecycle(bucket.id(), Optional.empty()))
                 .thenApply(done -> Responses.empty(204));
     }
 

@@ -40,7 +40,8 @@ public final class NotificationHandlers {
             NotificationRules rules = NotificationXml.parse(document, targets);
             return rules.rules().isEmpty()
                     ? service.when(name.condition()).removeRules(bucket.id(), Purpose.NOTIFICATION)
-                    : service.when(name.condition()).setRules(bucket.id(), Purpose.NOTIFICATION, rules.encode(), rules.destinations());
+                    : service.when(name.condition())
+                            .setRules(bucket.id(), Purpose.NOTIFICATION, rules.encode(), rules.destinations());
         });
     }
 }

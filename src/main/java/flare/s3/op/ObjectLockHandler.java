@@ -81,7 +81,10 @@ public final class ObjectLockHandler {
         return bodies.read(request).thenCompose(document -> {
             BucketLock lock = parse(document);
             return buckets.withBucket(
-                    name, bucket -> service.when(name.condition()).setObjectLock(bucket.id(), lock).thenApply(done -> Responses.empty(200)));
+                    name,
+                    bucket -> service.when(name.condition())
+                            .setObjectLock(bucket.id(), lock)
+                            .thenApply(done -> Responses.empty(200)));
         });
     }
 

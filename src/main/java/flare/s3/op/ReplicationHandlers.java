@@ -56,12 +56,14 @@ public final class ReplicationHandlers {
             for (ReplicationRule rule : rules.rules()) {
                 Optional.ofNullable(kinds.get(rule.destination().target())).ifPresent(rule::requireSupportedBy);
             }
-            return service.when(name.condition()).setRules(bucket.id(), Purpose.REPLICATION, document, rules.subscriptions());
+            return service.when(name.condition())
+                    .setRules(bucket.id(), Purpose.REPLICATION, document, rules.subscriptions());
         });
     }
 
     public CompletionStage<HttpResponse> delete(BucketRef name) {
-        return buckets.withBucket(name, bucket -> service.when(name.condition()).removeRules(bucket.id(), Purpose.REPLICATION))
+        return buckets.withBucket(
+                        name, bucket -> service.when(name.condition()).removeRules(bucket.id(), Purpose.REPLICATION))
                 .thenApply(done -> Responses.empty(204));
     }
 

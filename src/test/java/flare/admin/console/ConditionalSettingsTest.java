@@ -87,7 +87,9 @@ class ConditionalSettingsTest {
 
     static Stream<Setting> settings() {
         return Stream.of(
-                new Setting("s3/mine?tagging", "<Tagging><TagSet><Tag><Key>k</Key><Value>#</Value></Tag></TagSet></Tagging>"),
+                new Setting(
+                        "s3/mine?tagging",
+                        "<Tagging><TagSet><Tag><Key>k</Key><Value>#</Value></Tag></TagSet></Tagging>"),
                 new Setting("s3/mine?policy", """
                         {"Statement": {"Effect": "Deny", "Principal": "*", "Action": "s3:GetObject",
                          "Resource": "arn:aws:s3:::mine/#"}}"""),
@@ -104,7 +106,9 @@ class ConditionalSettingsTest {
                         <ReplicationConfiguration><Rule><ID>#</ID><Status>Disabled</Status><Priority>1</Priority><Filter/>
                         <Destination><Bucket>arn:minio:replication::west:copy</Bucket></Destination></Rule>
                         </ReplicationConfiguration>"""),
-                new Setting("s3/mine?flare-feed", "<ChangeFeedConfiguration><Retention>#d</Retention></ChangeFeedConfiguration>"),
+                new Setting(
+                        "s3/mine?flare-feed",
+                        "<ChangeFeedConfiguration><Retention>#d</Retention></ChangeFeedConfiguration>"),
                 new Setting("admin/buckets/quota?bucket=mine", "POST", "&max-objects=#", ""),
                 new Setting("admin/policies/shared", POLICY),
                 new Setting("admin/users/anna/policies/own", POLICY),
@@ -152,15 +156,20 @@ class ConditionalSettingsTest {
                 Map.of("If-Match", page.get("/console/s3/busy?versioning").header("ETag"));
         require("PUT", "s3/busy/key", "content");
 
-        assertThat(send("PUT", "s3/busy?versioning", shown, VERSIONING.formatted("Suspended")).status()).isEqualTo(200);
-        assertThat(send("PUT", "s3/busy?versioning", shown, VERSIONING.formatted("Enabled")).status()).isEqualTo(412);
+        assertThat(send("PUT", "s3/busy?versioning", shown, VERSIONING.formatted("Suspended"))
+                        .status())
+                .isEqualTo(200);
+        assertThat(send("PUT", "s3/busy?versioning", shown, VERSIONING.formatted("Enabled"))
+                        .status())
+                .isEqualTo(412);
     }
 
     @Test
     void hidesTheEtagOfATargetFromAViewOnlyAdministrator() throws IOException {
         require("PUT", "admin/users/viewer", "{}");
         require("PUT", "admin/users/viewer/attached-policies/admin", "");
-        var key = send("POST", "admin/users/viewer/keys", Map.of(), "{\"expires\": \"1d\"}").json();
+        var key = send("POST", "admin/users/viewer/keys", Map.of(), "{\"expires\": \"1d\"}")
+                .json();
         Page viewer = new Browser().page(flare.admin(), key.path("accessKey").asText());
         viewer.login(key.path("accessKey").asText(), key.path("secretKey").asText());
 
@@ -174,9 +183,11 @@ class ConditionalSettingsTest {
     private static void assertRemovalIsConditional(String path, String changePath, String change) throws IOException {
         String outdated = page.get("/console/" + path).header("ETag");
         require("PUT", changePath, change);
-        assertThat(send("DELETE", path, Map.of("If-Match", outdated), "").status()).isEqualTo(412);
+        assertThat(send("DELETE", path, Map.of("If-Match", outdated), "").status())
+                .isEqualTo(412);
         String current = page.get("/console/" + path).header("ETag");
-        assertThat(send("DELETE", path, Map.of("If-Match", current), "").status()).isIn(200, 204);
+        assertThat(send("DELETE", path, Map.of("If-Match", current), "").status())
+                .isIn(200, 204);
         assertThat(page.get("/console/" + path).status()).isEqualTo(404);
     }
 

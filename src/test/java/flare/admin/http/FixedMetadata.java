@@ -142,9 +142,9 @@ final class FixedMetadata implements Metadata {
             return Optional.of(cluster);
         }
         if (query instanceof Query.GetSettingEtag) {
-return Optional.empty();
-}
-if (query instanceof Query.ListNodes) {
+            return Optional.empty();
+        }
+        if (query instanceof Query.ListNodes) {
             return IntStream.rangeClosed(1, nodes).mapToObj(this::usage).toList();
         }
         if (query instanceof Query.ListSessions) {

@@ -25,7 +25,8 @@ class PublicAccessTest {
         "s3:GetObject, *, public-read, RestrictPublicBuckets, OTHER",
         "s3:GetObject, arn:aws:iam:::user/anna, public-read, IgnorePublicAcls, PRIVATE",
     })
-    void countsOnlyTheGrantsThatApply(String action, String principal, String acl, String block, PublicAccess.Level level) {
+    void countsOnlyTheGrantsThatApply(
+            String action, String principal, String acl, String block, PublicAccess.Level level) {
         PublicAccess access = verdict(action, principal, acl, block == null ? Set.of() : Set.of(block));
 
         assertThat(access.level()).isEqualTo(level);
@@ -34,7 +35,8 @@ class PublicAccessTest {
 
     @Test
     void namesTheIgnoredGrants() {
-        PublicAccess access = verdict("s3:GetObject", "*", "public-read", Set.of("RestrictPublicBuckets", "IgnorePublicAcls"));
+        PublicAccess access =
+                verdict("s3:GetObject", "*", "public-read", Set.of("RestrictPublicBuckets", "IgnorePublicAcls"));
 
         assertThat(access.statements()).containsExactly(2);
         assertThat(access.notes())

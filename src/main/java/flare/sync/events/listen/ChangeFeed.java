@@ -1,10 +1,9 @@
 package flare.sync.events.listen;
 
-import flare.metadata.Command;
-import flare.model.setting.SettingCondition;
 import flare.metadata.ChangeCommand;
 import flare.metadata.ChangeQuery;
 import flare.metadata.ChangeQuery.ChangePage;
+import flare.metadata.Command;
 import flare.metadata.Metadata;
 import flare.model.BucketInfo;
 import flare.model.Cause;
@@ -14,6 +13,7 @@ import flare.model.ObjectAttributes;
 import flare.model.VersionId;
 import flare.model.change.BucketChange;
 import flare.model.change.ChangeLog;
+import flare.model.setting.SettingCondition;
 import java.time.Duration;
 import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeFormatterBuilder;
@@ -56,8 +56,10 @@ public final class ChangeFeed {
     }
 
     /** An empty retention turns the feed off. */
-    public CompletionStage<?> setRetention(BucketInfo bucket, Optional<Duration> retention, Optional<SettingCondition> condition) {
-return metadata.submit(Command.Conditional.of(condition, new ChangeCommand.SetFeed(bucket.id(), retention)), commitTimeout);
+    public CompletionStage<?> setRetention(
+            BucketInfo bucket, Optional<Duration> retention, Optional<SettingCondition> condition) {
+        return metadata.submit(
+                Command.Conditional.of(condition, new ChangeCommand.SetFeed(bucket.id(), retention)), commitTimeout);
     }
 
     /**
