@@ -94,7 +94,7 @@ final class SurvivalSummary {
                         .map(voter -> "the disk of " + voter.directory() + FailedDisks.on(voter.machine())));
         if (decisive.isPresent()) {
             return Optional.of(decisive.get() + " holds a majority of the metadata voters, so after its loss you must"
-                    + " recover the metadata (docs/backup.md)");
+                    + " recover the metadata (docs/recovery.md)");
         }
         if (survival.metadata().disks() > 0) {
             return Optional.empty();
