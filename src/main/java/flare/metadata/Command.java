@@ -750,10 +750,10 @@ public sealed interface Command<R> {
      * Adds a new copy to the chunk's record and removes its PENDING row, once the copy is durable and verified. A
      * shard that then shares its node or exceeds the zone limit is accepted, and a rebalance is requested (invariant E4).
      */
-    record CommitCopy(ChunkId chunk, NodeId target, long pendingIndex) implements Command<Done> {}
+    record CommitCopy(ChunkId chunk, NodeId node, long pendingIndex) implements Command<Done> {}
 
     /** Turns a PENDING row into a FREED row after the transfer of the copy failed or was canceled. */
-    record AbandonCopy(ChunkId chunk, NodeId target, long pendingIndex) implements Command<Done> {}
+    record AbandonCopy(ChunkId chunk, NodeId node, long pendingIndex) implements Command<Done> {}
 
     /**
      * Removes a missing, corrupt or moved copy from the chunk's record and marks the copy FREED. Queues the chunk for

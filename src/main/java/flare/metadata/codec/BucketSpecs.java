@@ -7,8 +7,6 @@ import flare.metadata.wire.ConditionalOrder;
 import flare.metadata.wire.CreateBucketOrder;
 import flare.metadata.wire.DocumentValue;
 import flare.metadata.wire.Operation;
-import flare.metadata.wire.Operation.CommandCase;
-import flare.metadata.wire.SetDocumentOrder;
 import flare.metadata.wire.SettingConditionValue;
 import flare.metadata.wire.SettingRefValue;
 import flare.model.BucketInfo.Document;
@@ -31,62 +29,23 @@ final class BucketSpecs {
     static final List<CommandSpec<?, ?>> ALL = List.of(
             CommandSpec.of(
                             Command.CreateBucket.class,
-                            CommandCase.CREATE_BUCKET,
+                            Operation::getCreateBucket,
                             BucketSpecs::write,
-                            from -> read(from.getCreateBucket()))
+                            BucketSpecs::read)
                     .checked(BucketSpecs::check)
                     .since(BucketSpecs::level)
                     .with(Trait.GROWS),
-            CommandSpec.of(
-                    Command.DeleteBucket.class,
-                    CommandCase.DELETE_BUCKET,
-                    (delete, to) -> to.getDeleteBucketBuilder()
-                            .setBucket(delete.bucket().value()),
-                    from -> new Command.DeleteBucket(
-                            Field.bucket(from.getDeleteBucket().getBucket()))),
-            CommandSpec.of(
-                    Command.SetVersioning.class,
-                    CommandCase.SET_VERSIONING,
-                    (set, to) -> to.getSetVersioningBuilder()
-                            .setBucket(set.bucket().value())
-                            .setEnabled(set.enabled()),
-                    from -> new Command.SetVersioning(
-                            Field.bucket(from.getSetVersioning().getBucket()),
-                            from.getSetVersioning().getEnabled())),
-            CommandSpec.of(
-                            Command.SetObjectLock.class,
-                            CommandCase.SET_OBJECT_LOCK,
-                            (set, to) -> to.getSetObjectLockBuilder()
-                                    .setBucket(set.bucket().value())
-                                    .setLock(LockCodec.encode(set.lock())),
-                            from -> new Command.SetObjectLock(
-                                    Field.bucket(from.getSetObjectLock().getBucket()),
-                                    LockCodec.decode(from.getSetObjectLock().getLock())))
+            CommandSpec.of(Command.DeleteBucket.class, Operation::getDeleteBucket),
+            CommandSpec.of(Command.SetVersioning.class, Operation::getSetVersioning),
+            CommandSpec.of(Command.SetObjectLock.class, Operation::getSetObjectLock)
                     .since(3),
-            CommandSpec.of(
-                            Command.SetQuota.class,
-                            CommandCase.SET_QUOTA,
-                            (set, to) -> to.getSetQuotaBuilder()
-                                    .setBucket(set.bucket().value())
-                                    .setQuota(ValueCodec.encode(set.quota())),
-                            from -> new Command.SetQuota(
-                                    Field.bucket(from.getSetQuota().getBucket()),
-                                    ValueCodec.decode(from.getSetQuota().getQuota())))
-                    .since(3),
-            CommandSpec.of(
-                            Command.SetDocument.class,
-                            CommandCase.SET_DOCUMENT,
-                            BucketSpecs::write,
-                            from -> read(from.getSetDocument()))
+            CommandSpec.of(Command.SetQuota.class, Operation::getSetQuota).since(3),
+            CommandSpec.of(Command.SetDocument.class, Operation::getSetDocument)
                     .checked(set -> set.document().ifPresent(document -> check(set.kind(), document)))
                     .since(set -> set.document()
                             .map(document -> level(set.kind(), document))
                             .orElse(set.kind().since())),
-            CommandSpec.of(
-                            Command.Conditional.class,
-                            CommandCase.CONDITIONAL,
-                            BucketSpecs::write,
-                            from -> read(from.getConditional()))
+            CommandSpec.of(Command.Conditional.class, Operation::getConditional, BucketSpecs::write, BucketSpecs::read)
                     .checked(conditional ->
                             CommandSpecs.of(conditional.command()).check(conditional.command()))
                     .since(conditional -> Math.max(
@@ -124,8 +83,8 @@ final class BucketSpecs {
         }
     }
 
-    private static void write(Command.CreateBucket create, Operation.Builder to) {
-        CreateBucketOrder.Builder message = to.getCreateBucketBuilder()
+    private static CreateBucketOrder write(Command.CreateBucket create) {
+        CreateBucketOrder.Builder message = CreateBucketOrder.newBuilder()
                 .setName(create.name().value())
                 .setOwner(create.owner())
                 .setObjectLock(create.objectLock());
@@ -133,6 +92,7 @@ final class BucketSpecs {
                 .forEach((kind, document) -> message.addDocumentsBuilder()
                         .setKind(kind.name())
                         .setDocument(ByteString.copyFrom(document.bytes())));
+        return message.build();
     }
 
     private static Command.CreateBucket read(CreateBucketOrder create) {
@@ -160,22 +120,8 @@ final class BucketSpecs {
         CommandCheck.require(length <= kind.maxBytes(), "size of document " + kind, length);
     }
 
-    private static void write(Command.SetDocument set, Operation.Builder to) {
-        SetDocumentOrder.Builder message = to.getSetDocumentBuilder()
-                .setBucket(set.bucket().value())
-                .setKind(set.kind().name());
-        set.document().ifPresent(document -> message.setDocument(ByteString.copyFrom(document.bytes())));
-    }
-
-    private static Command.SetDocument read(SetDocumentOrder set) throws MalformedEntryException {
-        return new Command.SetDocument(
-                Field.bucket(set.getBucket()),
-                DocumentKind.valueOf(set.getKind()),
-                set.hasDocument() ? Optional.of(new Document(set.getDocument().toByteArray())) : Optional.empty());
-    }
-
-    private static void write(Command.Conditional conditional, Operation.Builder to) {
-        ConditionalOrder.Builder message = to.getConditionalBuilder();
+    private static ConditionalOrder write(Command.Conditional conditional) {
+        ConditionalOrder.Builder message = ConditionalOrder.newBuilder();
         SettingRef setting = conditional.condition().setting();
         message.getConditionBuilder()
                 .getSettingBuilder()
@@ -183,7 +129,9 @@ final class BucketSpecs {
                 .setSubject(setting.subject())
                 .setPart(setting.part());
         conditional.condition().etag().ifPresent(message.getConditionBuilder()::setEtag);
-        CommandSpecs.of(conditional.command()).write(conditional.command(), message.getOperationBuilder());
+        return message.setUnknownFields(
+                        CommandSpecs.asField(ConditionalOrder.OPERATION_FIELD_NUMBER, conditional.command()))
+                .build();
     }
 
     @SuppressWarnings("unchecked") // The result type of a command is not encoded.

@@ -5,28 +5,23 @@ import flare.metadata.Command;
 import flare.metadata.FeatureLevel;
 import flare.metadata.codec.CommandSpec.Trait;
 import flare.metadata.wire.Operation;
-import flare.metadata.wire.Operation.CommandCase;
-import flare.metadata.wire.RemoveRulesOrder;
-import flare.metadata.wire.SetRulesOrder;
+import flare.metadata.wire.SetFeedOrder;
 import flare.metadata.wire.WithCauseOrder;
-import flare.model.BucketInfo.Document;
 import flare.model.Fault;
 import flare.model.FlareException;
 import flare.model.VersionAnnouncement;
 import flare.model.change.ChangeLog;
 import flare.model.change.Destination;
-import flare.model.change.Purpose;
 import flare.model.change.Subscription;
 import flare.model.change.SubscriptionId;
 import flare.model.target.Target;
-import flare.model.target.TargetName;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
-import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
+import java.util.function.Function;
+import org.apache.ratis.thirdparty.com.google.protobuf.Message;
 
 /**
  * Specs of the {@link ChangeCommand}s. Only new rules are rejected on a nearly full disk. The other commands are needed to
@@ -38,144 +33,46 @@ final class ChangeSpecs {
             List.of("timeout", "concurrency", "use-proxy", "session-token", "virtual-hosts", "kms-key-id");
 
     static final List<CommandSpec<?, ?>> ALL = List.of(
-            spec(
-                            ChangeCommand.SetTarget.class,
-                            CommandCase.SET_TARGET,
-                            (set, to) -> to.getSetTargetBuilder()
-                                    .setTarget(ChangeCodec.encode(set.target()))
-                                    .setReplace(set.replace()),
-                            from -> new ChangeCommand.SetTarget(
-                                    ChangeCodec.decode(from.getSetTarget().getTarget()),
-                                    from.getSetTarget().getReplace()))
+            spec(ChangeCommand.SetTarget.class, Operation::getSetTarget)
                     .since(ChangeSpecs::levelOf)
                     .withFallback(set -> set.target().isLimitedToRoot()
                             ? new ChangeCommand.SetTarget(
                                     set.target().withBuckets(Set.of(Target.ALL_BUCKETS)), set.replace())
                             : set)
                     .checked(ChangeSpecs::check),
-            spec(
-                    ChangeCommand.RemoveTarget.class,
-                    CommandCase.REMOVE_TARGET,
-                    (remove, to) ->
-                            to.getRemoveTargetBuilder().setName(remove.name().value()),
-                    from -> new ChangeCommand.RemoveTarget(
-                            new TargetName(from.getRemoveTarget().getName()))),
-            spec(
-                            ChangeCommand.SetRules.class,
-                            CommandCase.SET_RULES,
-                            (set, to) -> to.setSetRules(encode(set)),
-                            from -> decode(from.getSetRules()))
+            spec(ChangeCommand.RemoveTarget.class, Operation::getRemoveTarget),
+            spec(ChangeCommand.SetRules.class, Operation::getSetRules)
                     .checked(ChangeSpecs::check)
                     .since(set -> levelWith(set.expectedRevision()))
                     .withFallback(set -> new ChangeCommand.SetRules(
                             set.bucket(), set.purpose(), set.document(), set.destinations(), set.narrowing()))
                     .with(Trait.GROWS),
-            spec(
-                            ChangeCommand.RemoveRules.class,
-                            CommandCase.REMOVE_RULES,
-                            (remove, to) -> to.setRemoveRules(encodeRemoval(remove)),
-                            from -> decodeRemoval(from.getRemoveRules()))
+            spec(ChangeCommand.RemoveRules.class, Operation::getRemoveRules)
                     .since(remove -> levelWith(remove.expectedRevision()))
                     .withFallback(remove -> new ChangeCommand.RemoveRules(remove.bucket(), remove.purpose())),
-            spec(
-                            ChangeCommand.SetFeed.class,
-                            CommandCase.SET_FEED,
-                            (set, to) -> to.getSetFeedBuilder()
-                                    .setBucket(set.bucket().value())
-                                    .setRetentionMillis(ChangeCodec.encodeRetention(set.retention())),
-                            from -> new ChangeCommand.SetFeed(
-                                    Field.bucket(from.getSetFeed().getBucket()),
-                                    ChangeCodec.decodeRetention(
-                                            from.getSetFeed().getRetentionMillis())))
+            CommandSpec.of(ChangeCommand.SetFeed.class, Operation::getSetFeed, ChangeSpecs::write, ChangeSpecs::read)
+                    .since(FeatureLevel.CHANGES)
                     .checked(set -> set.retention().ifPresent(ChangeSpecs::checkRetention)),
-            spec(
-                    ChangeCommand.WatchBucket.class,
-                    CommandCase.WATCH_BUCKET,
-                    (watch, to) ->
-                            to.getWatchBucketBuilder().setBucket(watch.bucket().value()),
-                    from -> new ChangeCommand.WatchBucket(
-                            Field.bucket(from.getWatchBucket().getBucket()))),
-            spec(
-                    ChangeCommand.PauseSubscription.class,
-                    CommandCase.PAUSE_SUBSCRIPTION,
-                    (pause, to) -> to.getPauseSubscriptionBuilder()
-                            .setId(ChangeCodec.encode(pause.id()))
-                            .setPaused(pause.paused()),
-                    from -> new ChangeCommand.PauseSubscription(
-                            ChangeCodec.decode(from.getPauseSubscription().getId()),
-                            from.getPauseSubscription().getPaused())),
-            spec(
-                    ChangeCommand.SkipChanges.class,
-                    CommandCase.SKIP_CHANGES,
-                    (skip, to) -> to.getSkipChangesBuilder()
-                            .setId(ChangeCodec.encode(skip.id()))
-                            .setBefore(skip.before()),
-                    from -> new ChangeCommand.SkipChanges(
-                            ChangeCodec.decode(from.getSkipChanges().getId()),
-                            from.getSkipChanges().getBefore())),
-            spec(
-                    ChangeCommand.AcknowledgeLoss.class,
-                    CommandCase.ACKNOWLEDGE_LOSS,
-                    (acknowledge, to) -> to.getAcknowledgeLossBuilder().setId(ChangeCodec.encode(acknowledge.id())),
-                    from -> new ChangeCommand.AcknowledgeLoss(
-                            ChangeCodec.decode(from.getAcknowledgeLoss().getId()))),
-            spec(
-                            ChangeCommand.RequestScan.class,
-                            CommandCase.REQUEST_SCAN,
-                            (request, to) -> to.getRequestScanBuilder()
-                                    .setId(ChangeCodec.encode(request.id()))
-                                    .setOptions(request.options()),
-                            from -> new ChangeCommand.RequestScan(
-                                    ChangeCodec.decode(from.getRequestScan().getId()),
-                                    from.getRequestScan().getOptions()))
+            spec(ChangeCommand.WatchBucket.class, Operation::getWatchBucket),
+            spec(ChangeCommand.PauseSubscription.class, Operation::getPauseSubscription),
+            spec(ChangeCommand.SkipChanges.class, Operation::getSkipChanges),
+            spec(ChangeCommand.AcknowledgeLoss.class, Operation::getAcknowledgeLoss),
+            spec(ChangeCommand.RequestScan.class, Operation::getRequestScan).checked(ChangeSpecs::check),
+            spec(ChangeCommand.AdvanceSubscriptions.class, Operation::getAdvanceSubscriptions)
                     .checked(ChangeSpecs::check),
-            spec(
-                            ChangeCommand.AdvanceSubscriptions.class,
-                            CommandCase.ADVANCE_SUBSCRIPTIONS,
-                            (advance, to) -> to.getAdvanceSubscriptionsBuilder()
-                                    .addAllProgress(advance.progress().stream()
-                                            .map(ChangeCodec::encode)
-                                            .toList())
-                                    .setTerm(advance.term()),
-                            from -> new ChangeCommand.AdvanceSubscriptions(
-                                    from.getAdvanceSubscriptions().getProgressList().stream()
-                                            .map(ChangeCodec::decode)
-                                            .toList(),
-                                    from.getAdvanceSubscriptions().getTerm()))
-                    .checked(ChangeSpecs::check),
-            spec(
-                            ChangeCommand.TrimChanges.class,
-                            CommandCase.TRIM_CHANGES,
-                            (trim, to) -> to.getTrimChangesBuilder()
-                                    .setBucket(trim.bucket().value())
-                                    .setLimit(trim.limit())
-                                    .setMaxBytes(trim.maxBytes())
-                                    .setTerm(trim.term()),
-                            from -> new ChangeCommand.TrimChanges(
-                                    Field.bucket(from.getTrimChanges().getBucket()),
-                                    from.getTrimChanges().getLimit(),
-                                    from.getTrimChanges().getMaxBytes(),
-                                    from.getTrimChanges().getTerm()))
-                    .checked(ChangeSpecs::check),
+            spec(ChangeCommand.TrimChanges.class, Operation::getTrimChanges).checked(ChangeSpecs::check),
             withCause());
 
     private ChangeSpecs() {}
 
-    private static <R, C extends Command<R>> CommandSpec<R, C> spec(
-            Class<C> type, CommandCase wireCase, CommandSpec.Writer<C> writer, CommandSpec.Reader<C> reader) {
-        return CommandSpec.of(type, wireCase, writer, reader).since(FeatureLevel.CHANGES);
+    private static <R, C extends Command<R>> CommandSpec<R, C> spec(Class<C> type, Function<Operation, Message> field) {
+        return CommandSpec.of(type, field).since(FeatureLevel.CHANGES);
     }
 
     @SuppressWarnings("unchecked") // The spec never uses the result type of the wrapped command.
     private static CommandSpec<Object, ChangeCommand.WithCause<Object>> withCause() {
         var type = (Class<ChangeCommand.WithCause<Object>>) (Class<?>) ChangeCommand.WithCause.class;
-        return spec(
-                        type,
-                        CommandCase.WITH_CAUSE,
-                        ChangeSpecs::write,
-                        from -> new ChangeCommand.WithCause<>(
-                                ChangeCodec.decode(from.getWithCause().getCause()), (Command<Object>)
-                                        CommandSpecs.read(from.getWithCause().getOperation())))
+        return CommandSpec.of(type, Operation::getWithCause, ChangeSpecs::write, ChangeSpecs::read)
                 .since(with -> Math.max(
                         with.cause().announcedVersion().isPresent()
                                 ? VersionAnnouncement.FEATURE_LEVEL
@@ -186,56 +83,29 @@ final class ChangeSpecs {
                 .checked(ChangeSpecs::check);
     }
 
-    private static void write(ChangeCommand.WithCause<?> with, Operation.Builder to) {
-        WithCauseOrder.Builder wrapper = to.getWithCauseBuilder().setCause(ChangeCodec.encode(with.cause()));
-        CommandSpecs.of(with.command()).write(with.command(), wrapper.getOperationBuilder());
+    private static WithCauseOrder write(ChangeCommand.WithCause<?> with) {
+        return WithCauseOrder.newBuilder()
+                .setCause(ChangeCodec.encode(with.cause()))
+                .setUnknownFields(CommandSpecs.asField(WithCauseOrder.OPERATION_FIELD_NUMBER, with.command()))
+                .build();
     }
 
-    private static SetRulesOrder encode(ChangeCommand.SetRules set) {
-        SetRulesOrder.Builder message = SetRulesOrder.newBuilder()
+    @SuppressWarnings("unchecked") // The spec never uses the result type of the wrapped command.
+    private static ChangeCommand.WithCause<Object> read(WithCauseOrder with) throws MalformedEntryException {
+        return new ChangeCommand.WithCause<>(
+                ChangeCodec.decode(with.getCause()), (Command<Object>) CommandSpecs.read(with.getOperation()));
+    }
+
+    private static SetFeedOrder write(ChangeCommand.SetFeed set) {
+        return SetFeedOrder.newBuilder()
                 .setBucket(set.bucket().value())
-                .setPurpose(set.purpose().name())
-                .setDocument(ByteString.copyFrom(set.document().bytes()))
-                .addAllDestinations(
-                        set.destinations().stream().map(ChangeCodec::encode).toList());
-        set.expectedRevision().ifPresent(message::setExpectedRevision);
-        set.narrowing()
-                .ifPresent(narrowing -> message.getNarrowingBuilder()
-                        .setBaseRevision(narrowing.baseRevision())
-                        .addAllTargets(narrowing.targets().stream()
-                                .map(TargetName::value)
-                                .toList()));
-        return message.build();
+                .setRetentionMillis(ChangeCodec.encodeRetention(set.retention()))
+                .build();
     }
 
-    private static ChangeCommand.SetRules decode(SetRulesOrder message) throws MalformedEntryException {
-        ChangeCommand.Narrowing narrowing = new ChangeCommand.Narrowing(
-                message.getNarrowing().getBaseRevision(),
-                message.getNarrowing().getTargetsList().stream()
-                        .map(TargetName::new)
-                        .toList());
-        return new ChangeCommand.SetRules(
-                Field.bucket(message.getBucket()),
-                Purpose.valueOf(message.getPurpose()),
-                new Document(message.getDocument().toByteArray()),
-                message.getDestinationsList().stream().map(ChangeCodec::decode).toList(),
-                message.hasNarrowing() ? Optional.of(narrowing) : Optional.empty(),
-                message.hasExpectedRevision() ? OptionalLong.of(message.getExpectedRevision()) : OptionalLong.empty());
-    }
-
-    private static RemoveRulesOrder encodeRemoval(ChangeCommand.RemoveRules remove) {
-        RemoveRulesOrder.Builder message = RemoveRulesOrder.newBuilder()
-                .setBucket(remove.bucket().value())
-                .setPurpose(remove.purpose().name());
-        remove.expectedRevision().ifPresent(message::setExpectedRevision);
-        return message.build();
-    }
-
-    private static ChangeCommand.RemoveRules decodeRemoval(RemoveRulesOrder message) throws MalformedEntryException {
-        return new ChangeCommand.RemoveRules(
-                Field.bucket(message.getBucket()),
-                Purpose.valueOf(message.getPurpose()),
-                message.hasExpectedRevision() ? OptionalLong.of(message.getExpectedRevision()) : OptionalLong.empty());
+    private static ChangeCommand.SetFeed read(SetFeedOrder set) throws MalformedEntryException {
+        return new ChangeCommand.SetFeed(
+                Field.bucket(set.getBucket()), ChangeCodec.decodeRetention(set.getRetentionMillis()));
     }
 
     private static int levelOf(ChangeCommand.SetTarget set) {

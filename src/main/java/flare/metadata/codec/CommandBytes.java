@@ -1,7 +1,6 @@
 package flare.metadata.codec;
 
 import flare.metadata.Command;
-import flare.metadata.wire.Operation;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 
 /**
@@ -18,9 +17,7 @@ public record CommandBytes(int level, ByteString bytes) {
     public static CommandBytes of(Command<?> command) {
         CommandSpec<?, ?> spec = CommandSpecs.of(command);
         spec.check(command);
-        Operation.Builder operation = Operation.newBuilder();
-        spec.write(command, operation);
-        return new CommandBytes(spec.level(command), operation.build().toByteString());
+        return new CommandBytes(spec.level(command), spec.write(command));
     }
 
     /** Returns an upper bound on the command's size in a log entry, including its operation id. */

@@ -2,10 +2,12 @@ package flare.metadata.codec;
 
 import flare.metadata.Command;
 import flare.metadata.FeatureLevel;
+import flare.metadata.codec.Converter.Decoder;
 import flare.metadata.wire.Operation;
 import flare.metadata.wire.Operation.CommandCase;
 import flare.model.Fault;
 import flare.model.FlareException;
+import java.io.IOException;
 import java.util.EnumSet;
 import java.util.Locale;
 import java.util.Optional;
@@ -13,6 +15,11 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.ToIntFunction;
+import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
+import org.apache.ratis.thirdparty.com.google.protobuf.CodedOutputStream;
+import org.apache.ratis.thirdparty.com.google.protobuf.Message;
+import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The stateless properties of a command type: its encoding, validation, feature level and traits. Specs are grouped by
@@ -42,18 +49,33 @@ public final class CommandSpec<R, C extends Command<R>> {
         GROWS
     }
 
-    interface Writer<C> {
-        void write(C command, Operation.Builder to);
-    }
+    /** The conversion between a command and its field of an operation. */
+    private record Encoding<C>(
+            CommandCase wireCase, Function<C, ? extends Message> writer, Decoder<Operation, C> reader) {}
 
-    interface Reader<C> {
-        C read(Operation from) throws MalformedEntryException;
+    /** Builds the mapper at its first use, because building those of all commands would delay the start. */
+    private static final class LazyMapper {
+        private final Class<?> type;
+        private final Function<Operation, Message> field;
+        private volatile @Nullable RecordMapper mapper;
+
+        LazyMapper(Class<?> type, Function<Operation, Message> field) {
+            this.type = type;
+            this.field = field;
+        }
+
+        RecordMapper get() {
+            RecordMapper built = mapper;
+            if (built == null) {
+                built = new RecordMapper(type, field.apply(Operation.getDefaultInstance()));
+                mapper = built;
+            }
+            return built;
+        }
     }
 
     private final Class<C> type;
-    private final CommandCase wireCase;
-    private final Writer<C> writer;
-    private final Reader<C> reader;
+    private final Encoding<C> encoding;
     private final Consumer<C> check;
     private final ToIntFunction<C> level;
     private final Optional<Function<C, Command<R>>> fallback;
@@ -61,33 +83,46 @@ public final class CommandSpec<R, C extends Command<R>> {
 
     private CommandSpec(
             Class<C> type,
-            CommandCase wireCase,
-            Writer<C> writer,
-            Reader<C> reader,
+            Encoding<C> encoding,
             Consumer<C> check,
             ToIntFunction<C> level,
             Optional<Function<C, Command<R>>> fallback,
             Set<Trait> traits) {
         this.type = type;
-        this.wireCase = wireCase;
-        this.writer = writer;
-        this.reader = reader;
+        this.encoding = encoding;
         this.check = check;
         this.level = level;
         this.fallback = fallback;
         this.traits = traits;
     }
 
-    /** Creates a spec with feature level 1, no validation and no traits. */
-    static <R, C extends Command<R>> CommandSpec<R, C> of(
-            Class<C> type, CommandCase wireCase, Writer<C> writer, Reader<C> reader) {
-        return new CommandSpec<>(
-                type, wireCase, writer, reader, any -> {}, any -> 1, Optional.empty(), EnumSet.noneOf(Trait.class));
+    /**
+     * Creates a spec with feature level 1, no validation and no traits. A {@link RecordMapper} encodes the command.
+     *
+     * @param field the getter of the field that is named after the command. {@link Operation#getField} would load the
+     *     classes of all commands.
+     */
+    static <R, C extends Command<R>> CommandSpec<R, C> of(Class<C> type, Function<Operation, Message> field) {
+        LazyMapper mapper = new LazyMapper(type, field);
+        return of(
+                type,
+                field,
+                command -> mapper.get().write(command),
+                from -> type.cast(mapper.get().read(from)));
+    }
+
+    /** Creates a spec with its own encoding, for a command that is frequent or differs in shape from its message. */
+    static <R, C extends Command<R>, M extends Message> CommandSpec<R, C> of(
+            Class<C> type, Function<Operation, M> field, Function<C, M> writer, Decoder<M, C> reader) {
+        CommandCase wireCase =
+                CommandCase.valueOf(RecordMapper.fieldName(type.getSimpleName()).toUpperCase(Locale.ROOT));
+        Encoding<C> encoding = new Encoding<>(wireCase, writer, from -> reader.decode(field.apply(from)));
+        return new CommandSpec<>(type, encoding, any -> {}, any -> 1, Optional.empty(), EnumSet.noneOf(Trait.class));
     }
 
     /** Sets the validator, which throws {@link FlareException} for a command that is invalid in every state. */
     CommandSpec<R, C> checked(Consumer<C> validator) {
-        return new CommandSpec<>(type, wireCase, writer, reader, validator, level, fallback, traits);
+        return new CommandSpec<>(type, encoding, validator, level, fallback, traits);
     }
 
     CommandSpec<R, C> since(int featureLevel) {
@@ -96,16 +131,16 @@ public final class CommandSpec<R, C extends Command<R>> {
 
     /** Sets a function that computes the required feature level, for commands that gained fields or values later. */
     CommandSpec<R, C> since(ToIntFunction<C> featureLevel) {
-        return new CommandSpec<>(type, wireCase, writer, reader, check, featureLevel, fallback, traits);
+        return new CommandSpec<>(type, encoding, check, featureLevel, fallback, traits);
     }
 
     /** Sets the command to use instead in a cluster whose feature level is too low. */
     CommandSpec<R, C> withFallback(Function<C, Command<R>> command) {
-        return new CommandSpec<>(type, wireCase, writer, reader, check, level, Optional.of(command), traits);
+        return new CommandSpec<>(type, encoding, check, level, Optional.of(command), traits);
     }
 
     CommandSpec<R, C> with(Trait first, Trait... others) {
-        return new CommandSpec<>(type, wireCase, writer, reader, check, level, fallback, EnumSet.of(first, others));
+        return new CommandSpec<>(type, encoding, check, level, fallback, EnumSet.of(first, others));
     }
 
     Class<C> type() {
@@ -113,7 +148,7 @@ public final class CommandSpec<R, C extends Command<R>> {
     }
 
     CommandCase wireCase() {
-        return wireCase;
+        return encoding.wireCase();
     }
 
     public boolean is(Trait trait) {
@@ -153,12 +188,23 @@ public final class CommandSpec<R, C extends Command<R>> {
                         + ".");
     }
 
-    void write(Command<?> command, Operation.Builder to) {
-        writer.write(type.cast(command), to);
+    /** Returns the bytes of an operation that holds only the command. */
+    ByteString write(Command<?> command) {
+        Message message = encoding.writer().apply(type.cast(command));
+        int number = wireCase().getNumber();
+        byte[] bytes = new byte[CodedOutputStream.computeMessageSize(number, message)];
+        try {
+            CodedOutputStream.newInstance(bytes).writeMessage(number, message);
+        } catch (IOException e) {
+            throw new AssertionError("A command exceeds its computed size of " + bytes.length + " bytes", e);
+        }
+        return UnsafeByteOperations.unsafeWrap(bytes);
     }
 
     /** Decodes a command. Invalid values are reported with the name of their field. */
     C read(Operation from) throws MalformedEntryException {
-        return Field.of(wireCase.name().toLowerCase(Locale.ROOT), () -> reader.read(from));
+        return Field.of(
+                wireCase().name().toLowerCase(Locale.ROOT),
+                () -> encoding.reader().decode(from));
     }
 }

@@ -122,11 +122,7 @@ public final class EntryCodec {
         ByteArrayOutputStream joined = new ByteArrayOutputStream(encoded.length);
         joined.writeBytes(encoded);
         if (!next.gaps().equals(stored.gaps())) {
-            Operation.Builder save = Operation.newBuilder();
-            CommandSpecs.of(next.toCommand()).write(next.toCommand(), save);
-            joined.writeBytes(flare.metadata.wire.Entry.newBuilder()
-                    .addOperations(save)
-                    .build()
+            joined.writeBytes(CommandSpecs.asField(flare.metadata.wire.Entry.OPERATIONS_FIELD_NUMBER, next.toCommand())
                     .toByteArray());
         }
         // At an earlier level, the bound is also the start of a default retention, which it would shorten.

@@ -1,9 +1,7 @@
 package flare.metadata.codec;
 
 import flare.model.BucketId;
-import flare.model.NodeId;
 import flare.model.ObjectKey;
-import java.net.URI;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 
 /** Decodes a field and adds the field's name to any decoding error. */
@@ -39,15 +37,7 @@ final class Field {
         return of("bucket", () -> new BucketId(id));
     }
 
-    static NodeId node(int id) throws MalformedEntryException {
-        return of("node", () -> new NodeId(id));
-    }
-
     static ObjectKey key(ByteString key) throws MalformedEntryException {
         return of("key", () -> ObjectKey.of(key.toByteArray()));
-    }
-
-    static URI url(String url) throws MalformedEntryException {
-        return of("url", () -> URI.create(url));
     }
 }

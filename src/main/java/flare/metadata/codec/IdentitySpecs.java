@@ -5,11 +5,8 @@ import flare.metadata.FeatureLevel;
 import flare.metadata.IdentityCommand;
 import flare.metadata.codec.CommandSpec.Trait;
 import flare.metadata.wire.ChangeTrustRulesOrder;
-import flare.metadata.wire.CreateUserOrder;
 import flare.metadata.wire.LogInExternalOrder;
-import flare.metadata.wire.NameChangeValue;
 import flare.metadata.wire.Operation;
-import flare.metadata.wire.Operation.CommandCase;
 import flare.metadata.wire.PutKeyOrder;
 import flare.model.BucketInfo.Document;
 import flare.model.CanonicalId;
@@ -31,6 +28,7 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
+import org.apache.ratis.thirdparty.com.google.protobuf.Message;
 
 /** Specs of the {@link IdentityCommand}s. */
 final class IdentitySpecs {
@@ -39,112 +37,47 @@ final class IdentitySpecs {
     private static final int MAX_CHANGED = 128;
 
     static final List<CommandSpec<?, ?>> ALL = List.of(
-            spec(
-                            IdentityCommand.PutPolicy.class,
-                            CommandCase.PUT_POLICY,
-                            (put, to) -> to.getPutPolicyBuilder()
-                                    .setName(put.name().value())
-                                    .setDocument(
-                                            ByteString.copyFrom(put.document().bytes())),
-                            from -> new IdentityCommand.PutPolicy(
-                                    new PolicyName(from.getPutPolicy().getName()),
-                                    new Document(
-                                            from.getPutPolicy().getDocument().toByteArray())))
+            spec(IdentityCommand.PutPolicy.class, Operation::getPutPolicy)
                     .since(put -> Math.max(FeatureLevel.IDENTITY, PolicyLevel.of(put.document())))
                     .checked(IdentitySpecs::check),
-            spec(
-                            IdentityCommand.RemovePolicy.class,
-                            CommandCase.REMOVE_POLICY,
-                            (remove, to) -> to.getRemovePolicyBuilder()
-                                    .setName(remove.name().value()),
-                            from -> new IdentityCommand.RemovePolicy(
-                                    new PolicyName(from.getRemovePolicy().getName())))
+            spec(IdentityCommand.RemovePolicy.class, Operation::getRemovePolicy)
                     .checked(remove -> requireNotBuiltin(remove.name())),
-            spec(
-                            IdentityCommand.ChangeGroup.class,
-                            CommandCase.CHANGE_GROUP,
-                            (change, to) -> to.getChangeGroupBuilder()
-                                    .setName(change.name().value())
-                                    .setPolicies(encode(change.policies()))
-                                    .setCreate(change.create()),
-                            from -> new IdentityCommand.ChangeGroup(
-                                    new GroupName(from.getChangeGroup().getName()),
-                                    decode(from.getChangeGroup().getPolicies(), PolicyName::new),
-                                    from.getChangeGroup().getCreate()))
+            spec(IdentityCommand.ChangeGroup.class, Operation::getChangeGroup)
                     .checked(change -> checkSize(change.policies())),
-            spec(
-                    IdentityCommand.RemoveGroup.class,
-                    CommandCase.REMOVE_GROUP,
-                    (remove, to) ->
-                            to.getRemoveGroupBuilder().setName(remove.name().value()),
-                    from -> new IdentityCommand.RemoveGroup(
-                            new GroupName(from.getRemoveGroup().getName()))),
-            spec(
-                            IdentityCommand.CreateUserWithDefaults.class,
-                            CommandCase.CREATE_USER_WITH_DEFAULTS,
-                            IdentitySpecs::write,
-                            from -> read(from.getCreateUserWithDefaults()))
+            spec(IdentityCommand.RemoveGroup.class, Operation::getRemoveGroup),
+            spec(IdentityCommand.CreateUserWithDefaults.class, Operation::getCreateUserWithDefaults)
                     .withFallback(create -> new Command.CreateUser(create.profile(), create.key()))
                     .with(Trait.GROWS),
-            spec(
-                            IdentityCommand.ChangeUser.class,
-                            CommandCase.CHANGE_USER,
-                            (change, to) -> to.getChangeUserBuilder()
-                                    .setUser(change.user().value())
-                                    .setPolicies(encode(change.policies()))
-                                    .setGroups(encode(change.groups())),
-                            from -> new IdentityCommand.ChangeUser(
-                                    new CanonicalId(from.getChangeUser().getUser()),
-                                    decode(from.getChangeUser().getPolicies(), PolicyName::new),
-                                    decode(from.getChangeUser().getGroups(), GroupName::new)))
-                    .checked(change -> {
-                        checkSize(change.policies());
-                        checkSize(change.groups());
-                    }),
-            spec(
+            spec(IdentityCommand.ChangeUser.class, Operation::getChangeUser).checked(change -> {
+                checkSize(change.policies());
+                checkSize(change.groups());
+            }),
+            CommandSpec.of(
                             IdentityCommand.PutKey.class,
-                            CommandCase.PUT_KEY,
+                            Operation::getPutKey,
                             IdentitySpecs::write,
-                            from -> read(from.getPutKey()))
+                            IdentitySpecs::read)
                     .since(put -> Math.max(
                             FeatureLevel.IDENTITY,
                             put.options().limit().map(PolicyLevel::of).orElse(1)))
                     .withFallback(IdentitySpecs::asPlainKey)
                     .with(Trait.GROWS),
-            spec(
+            CommandSpec.of(
                             IdentityCommand.ChangeTrustRules.class,
-                            CommandCase.CHANGE_TRUST_RULES,
+                            Operation::getChangeTrustRules,
                             IdentitySpecs::write,
-                            from -> read(from.getChangeTrustRules()))
+                            IdentitySpecs::read)
+                    .since(FeatureLevel.IDENTITY)
                     .checked(change -> checkSize(change.rules())),
-            spec(
-                            IdentityCommand.RecordGrants.class,
-                            CommandCase.RECORD_GRANTS,
-                            (record, to) -> to.getRecordGrantsBuilder()
-                                    .setDeclaration(record.declaration())
-                                    .setGrants(encode(record.grants())),
-                            from -> new IdentityCommand.RecordGrants(
-                                    from.getRecordGrants().getDeclaration(),
-                                    decode(from.getRecordGrants().getGrants(), grant -> grant)))
+            spec(IdentityCommand.RecordGrants.class, Operation::getRecordGrants)
                     .since(FeatureLevel.DECLARED_GRANTS)
                     .checked(IdentitySpecs::checkGrants),
-            spec(
-                    IdentityCommand.SetSessionSecret.class,
-                    CommandCase.SET_SESSION_SECRET,
-                    (set, to) -> to.getSetSessionSecretBuilder()
-                            .setUser(set.user().value())
-                            .setSecret(ByteString.copyFrom(set.secret().bytes()))
-                            .setReplace(set.replace()),
-                    from -> new IdentityCommand.SetSessionSecret(
-                            new CanonicalId(from.getSetSessionSecret().getUser()),
-                            new SessionSecret(
-                                    from.getSetSessionSecret().getSecret().toByteArray()),
-                            from.getSetSessionSecret().getReplace())),
-            spec(
+            spec(IdentityCommand.SetSessionSecret.class, Operation::getSetSessionSecret),
+            CommandSpec.of(
                             IdentityCommand.LogInExternal.class,
-                            CommandCase.LOG_IN_EXTERNAL,
+                            Operation::getLogInExternal,
                             IdentitySpecs::write,
-                            from -> read(from.getLogInExternal()))
+                            IdentitySpecs::read)
                     .since(logIn -> logIn.login().source() == ExternalLogin.Source.UNKNOWN
                             ? FeatureLevel.IDENTITY
                             : FeatureLevel.REVOCATIONS)
@@ -153,8 +86,8 @@ final class IdentitySpecs {
     private IdentitySpecs() {}
 
     private static <C extends IdentityCommand> CommandSpec<Command.Done, C> spec(
-            Class<C> type, CommandCase wireCase, CommandSpec.Writer<C> writer, CommandSpec.Reader<C> reader) {
-        return CommandSpec.<Command.Done, C>of(type, wireCase, writer, reader).since(FeatureLevel.IDENTITY);
+            Class<C> type, Function<Operation, Message> field) {
+        return CommandSpec.<Command.Done, C>of(type, field).since(FeatureLevel.IDENTITY);
     }
 
     /** A key with options has no fallback, because an older process would ignore its limit and its expiry. */
@@ -205,39 +138,15 @@ final class IdentitySpecs {
         CommandCheck.require(size <= MAX_CHANGED, "number of changes", size + ", but the limit is " + MAX_CHANGED);
     }
 
-    private static NameChangeValue encode(Change<?> change) {
-        return NameChangeValue.newBuilder()
-                .addAllAdd(IdentityCodec.encodeNames(change.add()))
-                .addAllRemove(IdentityCodec.encodeNames(change.remove()))
-                .build();
-    }
-
-    private static <T> Change<T> decode(NameChangeValue change, Function<String, T> name) {
-        return new Change<>(
-                IdentityCodec.decodeAll(change.getAddList(), name),
-                IdentityCodec.decodeAll(change.getRemoveList(), name));
-    }
-
-    private static void write(IdentityCommand.CreateUserWithDefaults create, Operation.Builder to) {
-        CreateUserOrder.Builder message =
-                to.getCreateUserWithDefaultsBuilder().setProfile(UserCodec.encode(create.profile()));
-        create.key().ifPresent(key -> message.setKey(UserCodec.encode(key)));
-    }
-
-    private static IdentityCommand.CreateUserWithDefaults read(CreateUserOrder create) {
-        return new IdentityCommand.CreateUserWithDefaults(
-                UserCodec.decode(create.getProfile()),
-                create.hasKey() ? Optional.of(UserCodec.decode(create.getKey())) : Optional.empty());
-    }
-
-    private static void write(IdentityCommand.PutKey put, Operation.Builder to) {
-        PutKeyOrder.Builder message = to.getPutKeyBuilder()
+    private static PutKeyOrder write(IdentityCommand.PutKey put) {
+        PutKeyOrder.Builder message = PutKeyOrder.newBuilder()
                 .setUser(put.user().value())
                 .setKey(UserCodec.encode(put.key()))
                 .setMode(put.mode().name());
         put.options().name().ifPresent(message::setName);
         put.options().expires().ifPresent(time -> message.setExpiresMillis(time.toEpochMilli()));
         put.options().limit().ifPresent(limit -> message.setLimit(ByteString.copyFrom(limit.bytes())));
+        return message.build();
     }
 
     private static IdentityCommand.PutKey read(PutKeyOrder put) {
@@ -252,11 +161,12 @@ final class IdentitySpecs {
                 KeyMode.valueOf(put.getMode()));
     }
 
-    private static void write(IdentityCommand.ChangeTrustRules change, Operation.Builder to) {
+    private static ChangeTrustRulesOrder write(IdentityCommand.ChangeTrustRules change) {
         ChangeTrustRulesOrder.Builder message =
-                to.getChangeTrustRulesBuilder().setUser(change.user().value());
+                ChangeTrustRulesOrder.newBuilder().setUser(change.user().value());
         change.rules().add().forEach(rule -> message.addAdd(IdentityCodec.encode(rule)));
         change.rules().remove().forEach(rule -> message.addRemove(IdentityCodec.encode(rule)));
+        return message.build();
     }
 
     private static IdentityCommand.ChangeTrustRules read(ChangeTrustRulesOrder change) {
@@ -265,9 +175,9 @@ final class IdentitySpecs {
         return new IdentityCommand.ChangeTrustRules(new CanonicalId(change.getUser()), new Change<>(add, remove));
     }
 
-    private static void write(IdentityCommand.LogInExternal logIn, Operation.Builder to) {
+    private static LogInExternalOrder write(IdentityCommand.LogInExternal logIn) {
         ExternalLogin login = logIn.login();
-        to.getLogInExternalBuilder()
+        return LogInExternalOrder.newBuilder()
                 .setProfile(UserCodec.encode(login.profile()))
                 .setIdentity(IdentityCodec.encode(login.identity()))
                 .addAllPolicies(IdentityCodec.encodeNames(login.policies()))
@@ -276,7 +186,8 @@ final class IdentitySpecs {
                         login.source() == ExternalLogin.Source.UNKNOWN
                                 ? ""
                                 : login.source().name())
-                .setSessionSecret(ByteString.copyFrom(logIn.secret().bytes()));
+                .setSessionSecret(ByteString.copyFrom(logIn.secret().bytes()))
+                .build();
     }
 
     private static IdentityCommand.LogInExternal read(LogInExternalOrder logIn) {

@@ -2,8 +2,7 @@ package flare.metadata.codec;
 
 import flare.metadata.Command;
 import flare.metadata.FeatureLevel;
-import flare.metadata.wire.Operation.CommandCase;
-import flare.metadata.wire.SetMasterKeysOrder;
+import flare.metadata.wire.Operation;
 import flare.model.KmsErrors;
 import flare.model.encryption.KmsKey;
 import flare.model.encryption.MasterKey;
@@ -14,26 +13,10 @@ import java.util.List;
 final class KeySpecs {
 
     static final List<CommandSpec<?, ?>> ALL = List.of(
-            CommandSpec.of(
-                            Command.SetMasterKeys.class,
-                            CommandCase.SET_MASTER_KEYS,
-                            (set, to) -> to.getSetMasterKeysBuilder()
-                                    .setSeen(set.expectedRevision())
-                                    .addAllKeys(set.keys().stream()
-                                            .map(KeyCodec::encode)
-                                            .toList()),
-                            from -> read(from.getSetMasterKeys()))
+            CommandSpec.of(Command.SetMasterKeys.class, Operation::getSetMasterKeys)
                     .checked(KeySpecs::check)
                     .since(set -> set.keys().stream().anyMatch(MasterKey::isNamed) ? FeatureLevel.NAMED_KEYS : 4),
-            CommandSpec.of(
-                            Command.EnableNamedKey.class,
-                            CommandCase.ENABLE_NAMED_KEY,
-                            (enable, to) -> to.getEnableNamedKeyBuilder()
-                                    .setName(enable.name())
-                                    .setEnabled(enable.enabled()),
-                            from -> new Command.EnableNamedKey(
-                                    from.getEnableNamedKey().getName(),
-                                    from.getEnableNamedKey().getEnabled()))
+            CommandSpec.of(Command.EnableNamedKey.class, Operation::getEnableNamedKey)
                     .checked(enable -> KmsErrors.checkArgument(() -> KmsKey.requireName(enable.name())))
                     .since(FeatureLevel.NAMED_KEYS));
 
@@ -49,11 +32,6 @@ final class KeySpecs {
 
     static int level(Command.NewKeys keys) {
         return Math.max(level(keys.own().stream().toList()), level(keys.content()));
-    }
-
-    private static Command.SetMasterKeys read(SetMasterKeysOrder set) {
-        return new Command.SetMasterKeys(
-                set.getKeysList().stream().map(KeyCodec::decode).toList(), set.getSeen());
     }
 
     private static void check(Command.SetMasterKeys set) {

@@ -5,15 +5,12 @@ import flare.metadata.wire.ExpireVersionsOrder;
 import flare.metadata.wire.ExpiryValue;
 import flare.metadata.wire.LookValue;
 import flare.metadata.wire.Operation;
-import flare.metadata.wire.Operation.CommandCase;
 import flare.metadata.wire.PassMidnightOrder;
-import flare.metadata.wire.SetLifecycleOrder;
 import flare.model.lifecycle.LifecycleRule.Noncurrent;
 import flare.model.lifecycle.LifecycleRules;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 
 /** Specs of the commands for lifecycle rules and expiry. */
 final class LifecycleSpecs {
@@ -22,33 +19,19 @@ final class LifecycleSpecs {
     private static final int MAX_RULES_BYTES = 2 << 20;
 
     static final List<CommandSpec<?, ?>> ALL = List.of(
-            CommandSpec.of(
-                            Command.SetLifecycle.class,
-                            CommandCase.SET_LIFECYCLE,
-                            LifecycleSpecs::write,
-                            from -> read(from.getSetLifecycle()))
+            CommandSpec.of(Command.SetLifecycle.class, Operation::getSetLifecycle)
                     .checked(set -> set.rules().ifPresent(LifecycleSpecs::check))
                     .since(LifecycleSpecs::level)
                     .withFallback(set ->
                             new Command.SetLifecycle(set.bucket(), set.rules().map(LifecycleRules::normalized))),
-            CommandSpec.of(
-                            Command.IndexAges.class,
-                            CommandCase.INDEX_AGES,
-                            (index, to) -> to.getIndexAgesBuilder()
-                                    .setBucket(index.bucket().value())
-                                    .setLimit(index.limit())
-                                    .setTerm(index.term()),
-                            from -> new Command.IndexAges(
-                                    Field.bucket(from.getIndexAges().getBucket()),
-                                    from.getIndexAges().getLimit(),
-                                    from.getIndexAges().getTerm()))
+            CommandSpec.of(Command.IndexAges.class, Operation::getIndexAges)
                     .checked(index -> CommandCheck.limit(index.limit()))
                     .since(4),
             CommandSpec.of(
                             Command.ExpireVersions.class,
-                            CommandCase.EXPIRE_VERSIONS,
+                            Operation::getExpireVersions,
                             LifecycleSpecs::write,
-                            from -> read(from.getExpireVersions()))
+                            LifecycleSpecs::read)
                     .checked(expire -> {
                         CommandCheck.rows("versions", expire.expiries().size());
                         CommandCheck.rows("rechecks", expire.rechecks().size());
@@ -56,9 +39,9 @@ final class LifecycleSpecs {
                     .since(4),
             CommandSpec.of(
                             Command.PassMidnight.class,
-                            CommandCase.PASS_MIDNIGHT,
+                            Operation::getPassMidnight,
                             LifecycleSpecs::write,
-                            from -> read(from.getPassMidnight()))
+                            LifecycleSpecs::read)
                     .checked(pass -> CommandCheck.rows("buckets", pass.buckets().size()))
                     .since(4));
 
@@ -82,18 +65,6 @@ final class LifecycleSpecs {
         return normalized ? 4 : 5;
     }
 
-    private static void write(Command.SetLifecycle set, Operation.Builder to) {
-        SetLifecycleOrder.Builder message =
-                to.getSetLifecycleBuilder().setBucket(set.bucket().value());
-        set.rules().ifPresent(rules -> message.setRules(LifecycleCodec.encode(rules)));
-    }
-
-    private static Command.SetLifecycle read(SetLifecycleOrder set) throws MalformedEntryException {
-        return new Command.SetLifecycle(
-                Field.bucket(set.getBucket()),
-                set.hasRules() ? Optional.of(LifecycleCodec.decode(set.getRules())) : Optional.empty());
-    }
-
     private static void check(LifecycleRules rules) {
         int count = rules.rules().size();
         CommandCheck.require(count >= 1 && count <= LifecycleRules.MAX_RULES, "number of rules", count);
@@ -101,8 +72,8 @@ final class LifecycleSpecs {
         CommandCheck.require(bytes <= MAX_RULES_BYTES, "size of the lifecycle rules", bytes);
     }
 
-    private static void write(Command.ExpireVersions expire, Operation.Builder to) {
-        ExpireVersionsOrder.Builder message = to.getExpireVersionsBuilder()
+    private static ExpireVersionsOrder write(Command.ExpireVersions expire) {
+        ExpireVersionsOrder.Builder message = ExpireVersionsOrder.newBuilder()
                 .setBucket(expire.bucket().value())
                 .setTerm(expire.term())
                 .setRules(expire.rules())
@@ -123,6 +94,7 @@ final class LifecycleSpecs {
                     .setVersion(recheck.version())
                     .setAsked(recheck.requestedAt());
         }
+        return message.build();
     }
 
     private static Command.ExpireVersions read(ExpireVersionsOrder expire) throws MalformedEntryException {
@@ -150,11 +122,12 @@ final class LifecycleSpecs {
                 expire.getTerm());
     }
 
-    private static void write(Command.PassMidnight pass, Operation.Builder to) {
-        PassMidnightOrder.Builder message = to.getPassMidnightBuilder()
+    private static PassMidnightOrder write(Command.PassMidnight pass) {
+        PassMidnightOrder.Builder message = PassMidnightOrder.newBuilder()
                 .setMidnightMillis(pass.midnight().toEpochMilli())
                 .setTerm(pass.term());
         pass.buckets().forEach(one -> message.addBuckets(one.bucket().value()).addRules(one.rules()));
+        return message.build();
     }
 
     private static Command.PassMidnight read(PassMidnightOrder pass) throws MalformedEntryException {

@@ -3,18 +3,13 @@ package flare.metadata.codec;
 import flare.metadata.Command;
 import flare.metadata.FeatureLevel;
 import flare.metadata.codec.CommandSpec.Trait;
-import flare.metadata.wire.AmendVersionOrder;
 import flare.metadata.wire.ConditionValue;
 import flare.metadata.wire.CopyObjectOrder;
 import flare.metadata.wire.CopySourceValue;
 import flare.metadata.wire.DeleteObjectOrder;
 import flare.metadata.wire.NewKeysValue;
 import flare.metadata.wire.Operation;
-import flare.metadata.wire.Operation.CommandCase;
 import flare.metadata.wire.PutObjectOrder;
-import flare.metadata.wire.RenameObjectOrder;
-import flare.metadata.wire.SetLegalHoldOrder;
-import flare.metadata.wire.SetRetentionOrder;
 import flare.metadata.wire.VersionIdValue;
 import flare.model.Checksum;
 import flare.model.ObjectExtras;
@@ -31,21 +26,13 @@ final class ObjectSpecs {
     private static final Pattern SOURCE_STAMP = Pattern.compile("[!-~]{1,1024}");
 
     static final List<CommandSpec<?, ?>> ALL = List.of(
-            CommandSpec.of(
-                            Command.PutObject.class,
-                            CommandCase.PUT_OBJECT,
-                            ObjectSpecs::write,
-                            from -> read(from.getPutObject()))
+            CommandSpec.of(Command.PutObject.class, Operation::getPutObject, ObjectSpecs::write, ObjectSpecs::read)
                     .checked(ObjectSpecs::check)
                     .since(put -> Math.max(
                             Math.max(level(put.extras()), ContentCodec.level(put.content())),
                             ReplicaSpecs.level(put.replica())))
                     .with(Trait.GROWS),
-            CommandSpec.of(
-                            Command.CopyObject.class,
-                            CommandCase.COPY_OBJECT,
-                            ObjectSpecs::write,
-                            from -> read(from.getCopyObject()))
+            CommandSpec.of(Command.CopyObject.class, Operation::getCopyObject, ObjectSpecs::write, ObjectSpecs::read)
                     .checked(ObjectSpecs::check)
                     .since(copy -> levelWithId(
                             copy.source().version(),
@@ -53,30 +40,18 @@ final class ObjectSpecs {
                                     ? KeySpecs.level(copy.keys().get())
                                     : Math.max(level(copy.lock()), level(copy.checksum()))))
                     .with(Trait.GROWS),
-            CommandSpec.of(
-                            Command.RenameObject.class,
-                            CommandCase.RENAME_OBJECT,
-                            (rename, to) -> to.getRenameObjectBuilder()
-                                    .setSource(write(rename.source()))
-                                    .setKey(ValueCodec.bytes(rename.key()))
-                                    .setCondition(write(rename.condition()))
-                                    .setToken(rename.token()),
-                            from -> read(from.getRenameObject()))
+            CommandSpec.of(Command.RenameObject.class, Operation::getRenameObject)
                     .checked(rename -> CommandCheck.condition(rename.condition()))
                     .since(FeatureLevel.RENAMES),
-            CommandSpec.of(
-                            Command.AmendVersion.class,
-                            CommandCase.AMEND_VERSION,
-                            ObjectSpecs::write,
-                            from -> read(from.getAmendVersion()))
+            CommandSpec.of(Command.AmendVersion.class, Operation::getAmendVersion)
                     .checked(amend -> CommandCheck.extras(new ObjectExtras(
                             amend.tags().orElse(Map.of()), Optional.empty(), Optional.empty(), amend.acl())))
                     .since(amend -> levelWithId(amend.version(), 1)),
             CommandSpec.of(
                             Command.DeleteObject.class,
-                            CommandCase.DELETE_OBJECT,
+                            Operation::getDeleteObject,
                             ObjectSpecs::write,
-                            from -> read(from.getDeleteObject()))
+                            ObjectSpecs::read)
                     .checked(delete -> {
                         CommandCheck.condition(delete.condition());
                         delete.sourceStamp()
@@ -88,17 +63,9 @@ final class ObjectSpecs {
                             : levelWithId(delete.version(), delete.bypass() ? 3 : 1))
                     .withFallback(delete -> new Command.DeleteObject(
                             delete.bucket(), delete.key(), delete.version(), delete.condition())),
-            CommandSpec.of(
-                            Command.SetRetention.class,
-                            CommandCase.SET_RETENTION,
-                            ObjectSpecs::write,
-                            from -> read(from.getSetRetention()))
+            CommandSpec.of(Command.SetRetention.class, Operation::getSetRetention)
                     .since(set -> levelWithId(set.version(), 3)),
-            CommandSpec.of(
-                            Command.SetLegalHold.class,
-                            CommandCase.SET_LEGAL_HOLD,
-                            ObjectSpecs::write,
-                            from -> read(from.getSetLegalHold()))
+            CommandSpec.of(Command.SetLegalHold.class, Operation::getSetLegalHold)
                     .since(set -> levelWithId(set.version(), 3)));
 
     private ObjectSpecs() {}
@@ -124,42 +91,8 @@ final class ObjectSpecs {
         return lock.isNone() ? 1 : 3;
     }
 
-    private static void write(Command.SetRetention set, Operation.Builder to) {
-        SetRetentionOrder.Builder message = to.getSetRetentionBuilder()
-                .setBucket(set.bucket().value())
-                .setKey(ValueCodec.bytes(set.key()))
-                .setBypass(set.bypass());
-        set.version().ifPresent(id -> message.setVersion(ValueCodec.encode(id)));
-        set.retention().ifPresent(retention -> message.setRetention(LockCodec.encode(retention)));
-    }
-
-    private static Command.SetRetention read(SetRetentionOrder set) throws MalformedEntryException {
-        return new Command.SetRetention(
-                Field.bucket(set.getBucket()),
-                Field.key(set.getKey()),
-                version(set.hasVersion(), set.getVersion()),
-                set.hasRetention() ? Optional.of(LockCodec.decode(set.getRetention())) : Optional.empty(),
-                set.getBypass());
-    }
-
-    private static void write(Command.SetLegalHold set, Operation.Builder to) {
-        SetLegalHoldOrder.Builder message = to.getSetLegalHoldBuilder()
-                .setBucket(set.bucket().value())
-                .setKey(ValueCodec.bytes(set.key()))
-                .setOn(set.on());
-        set.version().ifPresent(id -> message.setVersion(ValueCodec.encode(id)));
-    }
-
-    private static Command.SetLegalHold read(SetLegalHoldOrder set) throws MalformedEntryException {
-        return new Command.SetLegalHold(
-                Field.bucket(set.getBucket()),
-                Field.key(set.getKey()),
-                version(set.hasVersion(), set.getVersion()),
-                set.getOn());
-    }
-
-    private static void write(Command.PutObject put, Operation.Builder to) {
-        PutObjectOrder.Builder message = to.getPutObjectBuilder()
+    private static PutObjectOrder write(Command.PutObject put) {
+        PutObjectOrder.Builder message = PutObjectOrder.newBuilder()
                 .setBucket(put.bucket().value())
                 .setKey(ValueCodec.bytes(put.key()))
                 .setSize(put.size())
@@ -171,6 +104,7 @@ final class ObjectSpecs {
         }
         put.replica().ifPresent(replica -> message.setReplica(ReplicaSpecs.write(replica)));
         ContentCodec.write(put.content(), message::setInline, message::setBlob, message::setSalt);
+        return message.build();
     }
 
     private static Command.PutObject read(PutObjectOrder put) throws MalformedEntryException {
@@ -187,7 +121,9 @@ final class ObjectSpecs {
                 put.hasExtras() ? ValueCodec.decode(put.getExtras()) : ObjectExtras.NONE,
                 content,
                 read(put.getCondition()),
-                put.hasReplica() ? Optional.of(ReplicaSpecs.read(put.getReplica())) : Optional.empty());
+                put.hasReplica()
+                        ? Optional.of(Field.of("replica", () -> ReplicaSpecs.read(put.getReplica())))
+                        : Optional.empty());
     }
 
     private static void check(Command.PutObject put) {
@@ -200,8 +136,8 @@ final class ObjectSpecs {
         CommandCheck.encrypted(put.extras().encryption().isPresent(), put.content(), put.size());
     }
 
-    private static void write(Command.CopyObject copy, Operation.Builder to) {
-        CopyObjectOrder.Builder message = to.getCopyObjectBuilder()
+    private static CopyObjectOrder write(Command.CopyObject copy) {
+        CopyObjectOrder.Builder message = CopyObjectOrder.newBuilder()
                 .setSource(write(copy.source()))
                 .setBucket(copy.bucket().value())
                 .setKey(ValueCodec.bytes(copy.key()))
@@ -219,11 +155,12 @@ final class ObjectSpecs {
             message.getKeysBuilder()
                     .addAllContent(keys.content().stream().map(KeyCodec::encode).toList());
         });
+        return message.build();
     }
 
     private static Command.CopyObject read(CopyObjectOrder copy) throws MalformedEntryException {
         return new Command.CopyObject(
-                read(copy.getSource()),
+                Field.of("source", () -> read(copy.getSource())),
                 Field.bucket(copy.getBucket()),
                 Field.key(copy.getKey()),
                 copy.hasAttributes() ? Optional.of(ValueCodec.decode(copy.getAttributes())) : Optional.empty(),
@@ -249,36 +186,15 @@ final class ObjectSpecs {
         copy.keys().ifPresent(keys -> CommandCheck.rows("keys", keys.content().size()));
     }
 
-    private static void write(Command.AmendVersion amend, Operation.Builder to) {
-        AmendVersionOrder.Builder message =
-                to.getAmendVersionBuilder().setBucket(amend.bucket().value()).setKey(ValueCodec.bytes(amend.key()));
-        amend.version().ifPresent(id -> message.setVersion(ValueCodec.encode(id)));
-        amend.tags().ifPresent(tags -> message.setTags(ValueCodec.encode(tags)));
-        amend.acl().ifPresent(message::setAcl);
-    }
-
-    private static Command.AmendVersion read(AmendVersionOrder amend) throws MalformedEntryException {
-        return new Command.AmendVersion(
-                Field.bucket(amend.getBucket()),
-                Field.key(amend.getKey()),
-                version(amend.hasVersion(), amend.getVersion()),
-                amend.hasTags() ? Optional.of(ValueCodec.decode(amend.getTags())) : Optional.empty(),
-                amend.hasAcl() ? Optional.of(amend.getAcl()) : Optional.empty());
-    }
-
-    private static Command.RenameObject read(RenameObjectOrder rename) throws MalformedEntryException {
-        return new Command.RenameObject(
-                read(rename.getSource()), Field.key(rename.getKey()), read(rename.getCondition()), rename.getToken());
-    }
-
-    private static void write(Command.DeleteObject delete, Operation.Builder to) {
-        DeleteObjectOrder.Builder message = to.getDeleteObjectBuilder()
+    private static DeleteObjectOrder write(Command.DeleteObject delete) {
+        DeleteObjectOrder.Builder message = DeleteObjectOrder.newBuilder()
                 .setBucket(delete.bucket().value())
                 .setKey(ValueCodec.bytes(delete.key()))
                 .setBypass(delete.bypass())
                 .setCondition(write(delete.condition()));
         delete.sourceStamp().ifPresent(message::setSourceStamp);
         delete.version().ifPresent(id -> message.setVersion(ValueCodec.encode(id)));
+        return message.build();
     }
 
     private static Command.DeleteObject read(DeleteObjectOrder delete) throws MalformedEntryException {
@@ -291,7 +207,7 @@ final class ObjectSpecs {
                 delete.hasSourceStamp() ? Optional.of(delete.getSourceStamp()) : Optional.empty());
     }
 
-    // ---- values shared with UploadSpecs -----------------------------------------------------------------------------
+    // ---- values shared with other commands --------------------------------------------------------------------------
 
     static CopySourceValue write(Command.CopySource source) {
         CopySourceValue.Builder encoded = CopySourceValue.newBuilder()
@@ -303,13 +219,11 @@ final class ObjectSpecs {
     }
 
     static Command.CopySource read(CopySourceValue source) throws MalformedEntryException {
-        return Field.of(
-                "source",
-                () -> new Command.CopySource(
-                        Field.bucket(source.getBucket()),
-                        Field.key(source.getKey()),
-                        version(source.hasVersion(), source.getVersion()),
-                        source.getSeen()));
+        return new Command.CopySource(
+                Field.bucket(source.getBucket()),
+                Field.key(source.getKey()),
+                version(source.hasVersion(), source.getVersion()),
+                source.getSeen());
     }
 
     private static Optional<VersionId> version(boolean present, VersionIdValue id) {

@@ -3,16 +3,11 @@ package flare.metadata.codec;
 import flare.metadata.Command;
 import flare.metadata.FeatureLevel;
 import flare.metadata.codec.CommandSpec.Trait;
-import flare.metadata.wire.AmendReplicaOrder;
 import flare.metadata.wire.Operation;
-import flare.metadata.wire.Operation.CommandCase;
-import flare.metadata.wire.ReplicaOrder;
 import flare.metadata.wire.ReplicaValue;
 import flare.metadata.wire.TrackingValue;
-import flare.model.BucketId;
 import flare.model.ChangeStamps;
 import flare.model.ObjectExtras;
-import flare.model.ObjectKey;
 import flare.model.VersionTracking;
 import flare.model.replica.Replica;
 import java.time.Instant;
@@ -23,26 +18,14 @@ import java.util.Optional;
 final class ReplicaSpecs {
 
     static final List<CommandSpec<?, ?>> ALL = List.of(
-            CommandSpec.of(
-                            Command.PutReplicaMarker.class,
-                            CommandCase.PUT_REPLICA_MARKER,
-                            (put, to) -> to.setPutReplicaMarker(write(put.bucket(), put.key(), put.replica())),
-                            from -> readMarker(from.getPutReplicaMarker()))
+            CommandSpec.of(Command.PutReplicaMarker.class, Operation::getPutReplicaMarker)
                     .checked(ReplicaSpecs::check)
                     .since(put -> level(put.replica()))
                     .with(Trait.GROWS),
-            CommandSpec.of(
-                            Command.AmendReplica.class,
-                            CommandCase.AMEND_REPLICA,
-                            ReplicaSpecs::write,
-                            from -> read(from.getAmendReplica()))
+            CommandSpec.of(Command.AmendReplica.class, Operation::getAmendReplica)
                     .checked(amend -> CommandCheck.extras(ObjectExtras.NONE.withTags(amend.tags())))
                     .since(amend -> level(amend.replica())),
-            CommandSpec.of(
-                            Command.RemoveReplica.class,
-                            CommandCase.REMOVE_REPLICA,
-                            (remove, to) -> to.setRemoveReplica(write(remove.bucket(), remove.key(), remove.replica())),
-                            from -> readRemoval(from.getRemoveReplica()))
+            CommandSpec.of(Command.RemoveReplica.class, Operation::getRemoveReplica)
                     .since(remove -> level(remove.replica())));
 
     private ReplicaSpecs() {}
@@ -91,34 +74,14 @@ final class ReplicaSpecs {
         return encoded.build();
     }
 
-    static Replica read(ReplicaValue replica) throws MalformedEntryException {
-        return Field.of(
-                "replica",
-                () -> new Replica(
-                        ValueCodec.decode(replica.getId()),
-                        Instant.ofEpochMilli(replica.getModifiedMillis()),
-                        ValueCodec.decode(replica.getProvenance(), replica.getModifiedMillis()),
-                        replica.hasEtag() ? Optional.of(replica.getEtag()) : Optional.empty(),
-                        LockCodec.decode(replica.getLock()),
-                        new ChangeStamps(replica.getTagsMillis(), replica.getHoldMillis())));
-    }
-
-    private static ReplicaOrder write(BucketId bucket, ObjectKey key, Replica replica) {
-        return ReplicaOrder.newBuilder()
-                .setBucket(bucket.value())
-                .setKey(ValueCodec.bytes(key))
-                .setReplica(write(replica))
-                .build();
-    }
-
-    private static Command.PutReplicaMarker readMarker(ReplicaOrder put) throws MalformedEntryException {
-        return new Command.PutReplicaMarker(
-                Field.bucket(put.getBucket()), Field.key(put.getKey()), read(put.getReplica()));
-    }
-
-    private static Command.RemoveReplica readRemoval(ReplicaOrder remove) throws MalformedEntryException {
-        return new Command.RemoveReplica(
-                Field.bucket(remove.getBucket()), Field.key(remove.getKey()), read(remove.getReplica()));
+    static Replica read(ReplicaValue replica) {
+        return new Replica(
+                ValueCodec.decode(replica.getId()),
+                Instant.ofEpochMilli(replica.getModifiedMillis()),
+                ValueCodec.decode(replica.getProvenance(), replica.getModifiedMillis()),
+                replica.hasEtag() ? Optional.of(replica.getEtag()) : Optional.empty(),
+                LockCodec.decode(replica.getLock()),
+                new ChangeStamps(replica.getTagsMillis(), replica.getHoldMillis()));
     }
 
     private static void check(Command.PutReplicaMarker put) {
@@ -128,21 +91,5 @@ final class ReplicaSpecs {
                 marker.etag().isEmpty(),
                 "ETag for a delete marker",
                 marker.etag().orElse(""));
-    }
-
-    private static void write(Command.AmendReplica amend, Operation.Builder to) {
-        to.getAmendReplicaBuilder()
-                .setBucket(amend.bucket().value())
-                .setKey(ValueCodec.bytes(amend.key()))
-                .setReplica(write(amend.replica()))
-                .setTags(ValueCodec.encode(amend.tags()));
-    }
-
-    private static Command.AmendReplica read(AmendReplicaOrder amend) throws MalformedEntryException {
-        return new Command.AmendReplica(
-                Field.bucket(amend.getBucket()),
-                Field.key(amend.getKey()),
-                read(amend.getReplica()),
-                ValueCodec.decode(amend.getTags()));
     }
 }

@@ -5,9 +5,7 @@ import flare.metadata.codec.CommandSpec.Trait;
 import flare.metadata.wire.CompleteUploadOrder;
 import flare.metadata.wire.CopyPartOrder;
 import flare.metadata.wire.CreateUploadOrder;
-import flare.metadata.wire.ExpireUploadsOrder;
 import flare.metadata.wire.Operation;
-import flare.metadata.wire.Operation.CommandCase;
 import flare.metadata.wire.PutPartOrder;
 import flare.metadata.wire.UploadRefValue;
 import flare.model.ByteRange;
@@ -29,19 +27,15 @@ final class UploadSpecs {
     static final List<CommandSpec<?, ?>> ALL = List.of(
             CommandSpec.of(
                             Command.CreateUpload.class,
-                            CommandCase.CREATE_UPLOAD,
+                            Operation::getCreateUpload,
                             UploadSpecs::write,
-                            from -> read(from.getCreateUpload()))
+                            UploadSpecs::read)
                     .checked(UploadSpecs::check)
                     .since(create -> Math.max(
                             ObjectSpecs.level(create.extras()),
                             create.algorithm().map(ChecksumAlgorithm::since).orElse(1)))
                     .with(Trait.GROWS),
-            CommandSpec.of(
-                            Command.PutPart.class,
-                            CommandCase.PUT_PART,
-                            UploadSpecs::write,
-                            from -> read(from.getPutPart()))
+            CommandSpec.of(Command.PutPart.class, Operation::getPutPart, UploadSpecs::write, UploadSpecs::read)
                     .checked(UploadSpecs::check)
                     .since(put -> Math.max(
                             ContentCodec.level(put.content()),
@@ -49,11 +43,7 @@ final class UploadSpecs {
                                     ? 4
                                     : ObjectSpecs.level(put.checksum())))
                     .with(Trait.GROWS),
-            CommandSpec.of(
-                            Command.CopyPart.class,
-                            CommandCase.COPY_PART,
-                            UploadSpecs::write,
-                            from -> read(from.getCopyPart()))
+            CommandSpec.of(Command.CopyPart.class, Operation::getCopyPart, UploadSpecs::write, UploadSpecs::read)
                     .checked(UploadSpecs::check)
                     .since(copy -> ObjectSpecs.levelWithId(
                             copy.source().version(),
@@ -61,21 +51,13 @@ final class UploadSpecs {
                     .with(Trait.GROWS),
             CommandSpec.of(
                             Command.CompleteUpload.class,
-                            CommandCase.COMPLETE_UPLOAD,
+                            Operation::getCompleteUpload,
                             UploadSpecs::write,
-                            from -> read(from.getCompleteUpload()))
+                            UploadSpecs::read)
                     .checked(UploadSpecs::check)
                     .since(complete -> ReplicaSpecs.level(complete.replica())),
-            CommandSpec.of(
-                    Command.AbortUpload.class,
-                    CommandCase.ABORT_UPLOAD,
-                    (abort, to) -> to.getAbortUploadBuilder().setUpload(write(abort.upload())),
-                    from -> new Command.AbortUpload(read(from.getAbortUpload().getUpload()))),
-            CommandSpec.of(
-                            Command.ExpireUploads.class,
-                            CommandCase.EXPIRE_UPLOADS,
-                            UploadSpecs::write,
-                            from -> read(from.getExpireUploads()))
+            CommandSpec.of(Command.AbortUpload.class, Operation::getAbortUpload),
+            CommandSpec.of(Command.ExpireUploads.class, Operation::getExpireUploads)
                     .checked(expire ->
                             CommandCheck.rows("uploads", expire.uploads().size()))
                     .since(expire -> expire.rules() == 0 ? 1 : 4)
@@ -83,14 +65,15 @@ final class UploadSpecs {
 
     private UploadSpecs() {}
 
-    private static void write(Command.CreateUpload create, Operation.Builder to) {
-        CreateUploadOrder.Builder message = to.getCreateUploadBuilder()
+    private static CreateUploadOrder write(Command.CreateUpload create) {
+        CreateUploadOrder.Builder message = CreateUploadOrder.newBuilder()
                 .setBucket(create.bucket().value())
                 .setKey(ValueCodec.bytes(create.key()))
                 .setAttributes(ValueCodec.encode(create.attributes()))
                 .setExtras(ValueCodec.encode(create.extras()))
                 .setChecksumComposite(create.checksumType() == Checksum.Type.COMPOSITE);
         create.algorithm().ifPresent(algorithm -> message.setChecksumAlgorithm(algorithm.name()));
+        return message.build();
     }
 
     private static Command.CreateUpload read(CreateUploadOrder create) throws MalformedEntryException {
@@ -108,14 +91,15 @@ final class UploadSpecs {
         CommandCheck.extras(create.extras());
     }
 
-    private static void write(Command.PutPart put, Operation.Builder to) {
-        PutPartOrder.Builder message = to.getPutPartBuilder()
+    private static PutPartOrder write(Command.PutPart put) {
+        PutPartOrder.Builder message = PutPartOrder.newBuilder()
                 .setUpload(write(put.upload()))
                 .setNumber(put.number())
                 .setSize(put.size())
                 .setEtag(put.etag());
         put.checksum().ifPresent(checksum -> message.setChecksum(ValueCodec.encode(checksum)));
         ContentCodec.write(put.content(), message::setInline, message::setBlob, message::setSalt);
+        return message.build();
     }
 
     private static Command.PutPart read(PutPartOrder put) throws MalformedEntryException {
@@ -124,7 +108,7 @@ final class UploadSpecs {
                 put.hasBlob() ? put.getBlob() : null,
                 put.hasSalt() ? put.getSalt() : null);
         return new Command.PutPart(
-                read(put.getUpload()),
+                Field.of("upload", () -> read(put.getUpload())),
                 put.getNumber(),
                 put.getSize(),
                 put.getEtag(),
@@ -139,8 +123,8 @@ final class UploadSpecs {
         CommandCheck.content(put.content(), put.size());
     }
 
-    private static void write(Command.CopyPart copy, Operation.Builder to) {
-        CopyPartOrder.Builder message = to.getCopyPartBuilder()
+    private static CopyPartOrder write(Command.CopyPart copy) {
+        CopyPartOrder.Builder message = CopyPartOrder.newBuilder()
                 .setUpload(write(copy.upload()))
                 .setNumber(copy.number())
                 .setSource(ObjectSpecs.write(copy.source()))
@@ -149,13 +133,14 @@ final class UploadSpecs {
         copy.etag().ifPresent(message::setEtag);
         copy.checksum().ifPresent(checksum -> message.setChecksum(ValueCodec.encode(checksum)));
         copy.keys().forEach(key -> message.addKeys(KeyCodec.encode(key)));
+        return message.build();
     }
 
     private static Command.CopyPart read(CopyPartOrder copy) throws MalformedEntryException {
         return new Command.CopyPart(
-                read(copy.getUpload()),
+                Field.of("upload", () -> read(copy.getUpload())),
                 copy.getNumber(),
-                ObjectSpecs.read(copy.getSource()),
+                Field.of("source", () -> ObjectSpecs.read(copy.getSource())),
                 new ByteRange(copy.getOffset(), copy.getLength()),
                 copy.getEtag().isEmpty() ? Optional.empty() : Optional.of(copy.getEtag()),
                 copy.hasChecksum() ? Optional.of(ValueCodec.decode(copy.getChecksum())) : Optional.empty(),
@@ -168,14 +153,15 @@ final class UploadSpecs {
         CommandCheck.rows("keys", copy.keys().size());
     }
 
-    private static void write(Command.CompleteUpload complete, Operation.Builder to) {
-        CompleteUploadOrder.Builder message = to.getCompleteUploadBuilder()
+    private static CompleteUploadOrder write(Command.CompleteUpload complete) {
+        CompleteUploadOrder.Builder message = CompleteUploadOrder.newBuilder()
                 .setUpload(write(complete.upload()))
                 .setEtag(complete.etag())
                 .setCondition(ObjectSpecs.write(complete.condition()));
         complete.parts().forEach(part -> message.addNumbers(part.number()).addVersions(part.version()));
         complete.replica().ifPresent(replica -> message.setReplica(ReplicaSpecs.write(replica)));
         complete.checksum().ifPresent(checksum -> message.setChecksum(ValueCodec.encode(checksum)));
+        return message.build();
     }
 
     private static Command.CompleteUpload read(CompleteUploadOrder complete) throws MalformedEntryException {
@@ -185,12 +171,14 @@ final class UploadSpecs {
             parts.add(new Command.PartRef(complete.getNumbers(i), complete.getVersions(i)));
         }
         return new Command.CompleteUpload(
-                read(complete.getUpload()),
+                Field.of("upload", () -> read(complete.getUpload())),
                 parts,
                 complete.getEtag(),
                 complete.hasChecksum() ? Optional.of(ValueCodec.decode(complete.getChecksum())) : Optional.empty(),
                 ObjectSpecs.read(complete.getCondition()),
-                complete.hasReplica() ? Optional.of(ReplicaSpecs.read(complete.getReplica())) : Optional.empty());
+                complete.hasReplica()
+                        ? Optional.of(Field.of("replica", () -> ReplicaSpecs.read(complete.getReplica())))
+                        : Optional.empty());
     }
 
     private static void check(Command.CompleteUpload complete) {
@@ -213,23 +201,7 @@ final class UploadSpecs {
         CommandCheck.require(number >= 1 && number <= PartInfo.MAX_NUMBER, "part number", number);
     }
 
-    private static void write(Command.ExpireUploads expire, Operation.Builder to) {
-        ExpireUploadsOrder.Builder message = to.getExpireUploadsBuilder()
-                .setCreatedBeforeMillis(expire.createdBeforeMillis())
-                .setTerm(expire.term())
-                .setRules(expire.rules());
-        expire.uploads().forEach(id -> message.addUploads(id.number()));
-    }
-
-    private static Command.ExpireUploads read(ExpireUploadsOrder expire) {
-        return new Command.ExpireUploads(
-                expire.getUploadsList().stream().map(UploadId::new).toList(),
-                expire.getCreatedBeforeMillis(),
-                expire.getTerm(),
-                expire.getRules());
-    }
-
-    private static UploadRefValue write(UploadRef upload) {
+    static UploadRefValue write(UploadRef upload) {
         return UploadRefValue.newBuilder()
                 .setBucket(upload.bucket().value())
                 .setKey(ValueCodec.bytes(upload.key()))
@@ -237,12 +209,8 @@ final class UploadSpecs {
                 .build();
     }
 
-    private static UploadRef read(UploadRefValue upload) throws MalformedEntryException {
-        return Field.of(
-                "upload",
-                () -> new UploadRef(
-                        Field.bucket(upload.getBucket()),
-                        Field.key(upload.getKey()),
-                        new UploadId(upload.getUpload())));
+    static UploadRef read(UploadRefValue upload) throws MalformedEntryException {
+        return new UploadRef(
+                Field.bucket(upload.getBucket()), Field.key(upload.getKey()), new UploadId(upload.getUpload()));
     }
 }

@@ -2,48 +2,20 @@ package flare.metadata.codec;
 
 import flare.metadata.Command;
 import flare.metadata.WorkerCursor;
-import flare.metadata.wire.Operation.CommandCase;
-import flare.metadata.wire.OrderWorkerOrder;
-import flare.metadata.wire.SaveCursorOrder;
+import flare.metadata.wire.Operation;
 import java.util.List;
 
 /** Specs of the commands for background workers. */
 final class WorkerSpecs {
 
     static final List<CommandSpec<?, ?>> ALL = List.of(
-            CommandSpec.of(
-                            Command.SaveCursor.class,
-                            CommandCase.SAVE_CURSOR,
-                            (save, to) -> to.getSaveCursorBuilder()
-                                    .setWorker(save.worker())
-                                    .setCursor(ValueCodec.encode(save.cursor()))
-                                    .setTerm(save.term()),
-                            from -> read(from.getSaveCursor()))
-                    .checked(WorkerSpecs::check),
-            CommandSpec.of(
-                            Command.ControlWorker.class,
-                            CommandCase.ORDER_WORKER,
-                            (message, to) -> to.getOrderWorkerBuilder()
-                                    .setWorker(message.worker())
-                                    .setOrder(message.action().name()),
-                            from -> read(from.getOrderWorker()))
+            CommandSpec.of(Command.SaveCursor.class, Operation::getSaveCursor).checked(WorkerSpecs::check),
+            CommandSpec.of(Command.ControlWorker.class, Operation::getControlWorker)
                     .checked(message -> CommandCheck.worker(message.worker())),
-            CommandSpec.of(
-                            Command.CountSpace.class,
-                            CommandCase.COUNT_SPACE,
-                            (count, to) -> to.getCountSpaceBuilder()
-                                    .setLimit(count.limit())
-                                    .setTerm(count.term()),
-                            from -> new Command.CountSpace(
-                                    from.getCountSpace().getLimit(),
-                                    from.getCountSpace().getTerm()))
+            CommandSpec.of(Command.CountSpace.class, Operation::getCountSpace)
                     .checked(count -> CommandCheck.limit(count.limit())));
 
     private WorkerSpecs() {}
-
-    private static Command.SaveCursor read(SaveCursorOrder save) {
-        return new Command.SaveCursor(save.getWorker(), ValueCodec.decode(save.getCursor()), save.getTerm());
-    }
 
     private static void check(Command.SaveCursor save) {
         CommandCheck.worker(save.worker());
@@ -57,9 +29,5 @@ final class WorkerSpecs {
                 "number of cursor values",
                 cursor.numbers().size());
         cursor.numbers().keySet().forEach(CommandCheck::worker);
-    }
-
-    private static Command.ControlWorker read(OrderWorkerOrder message) {
-        return new Command.ControlWorker(message.getWorker(), Command.WorkerAction.valueOf(message.getOrder()));
     }
 }

@@ -248,23 +248,23 @@ final class CopyCommands {
     }
 
     Command.Done commit(Command.CommitCopy commit) {
-        byte[] key = rows.pending(commit.target(), commit.chunk(), commit.pendingIndex());
+        byte[] key = rows.pending(commit.node(), commit.chunk(), commit.pendingIndex());
         BlobRow blob = rows.liveBlob(commit.chunk());
         // Accept a shard even if the target has adopted another shard of its stripe since the copy was planned. A
         // rejected copy would be deleted, although the stripe may be unreadable without it.
         batch.delete(Family.PENDING, key);
-        rows.countPending(commit.target(), -1);
-        addLocation(commit.chunk(), commit.target(), blob.getWantedCopies());
+        rows.countPending(commit.node(), -1);
+        addLocation(commit.chunk(), commit.node(), blob.getWantedCopies());
         return new Command.Done();
     }
 
     Command.Done abandon(Command.AbandonCopy abandon) {
-        byte[] key = rows.pending(abandon.target(), abandon.chunk(), abandon.pendingIndex());
+        byte[] key = rows.pending(abandon.node(), abandon.chunk(), abandon.pendingIndex());
         batch.delete(Family.PENDING, key);
-        rows.countPending(abandon.target(), -1);
+        rows.countPending(abandon.node(), -1);
         // A node deletes a copy only if the FREED row's log index is higher than the copy's generation.
         rows.putFreed(
-                abandon.target(),
+                abandon.node(),
                 abandon.chunk(),
                 Math.max(entry.index(), abandon.pendingIndex() + 1),
                 rows.length(abandon.chunk()));

@@ -17,9 +17,7 @@ class BucketSettingLevelsTest {
 
     private static Operation logged(int clusterLevel, Command<Command.Done> command) {
         Command<Command.Done> allowed = CommandSpecs.of(command).allowedAt(clusterLevel, command);
-        Operation.Builder operation = Operation.newBuilder();
-        CommandSpecs.of(allowed).write(allowed, operation);
-        return operation.build();
+        return EntryBytes.operation(allowed);
     }
 
     private static LifecycleRuleValue loggedRule(int clusterLevel, Command.SetLifecycle command) {

@@ -2,12 +2,14 @@ package flare.metadata.codec;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import flare.metadata.Command;
 import flare.metadata.CommandTypes;
 import flare.metadata.FeatureLevel;
 import flare.metadata.HistoryCommand;
 import flare.metadata.IdentityCommand;
+import flare.metadata.wire.Operation;
 import flare.metadata.wire.Operation.CommandCase;
 import flare.model.BlobId;
 import flare.model.BucketId;
@@ -32,8 +34,20 @@ class CommandSpecsTest {
 
     @Test
     void everyCommandAndEveryWireFieldHasASpec() {
-        assertThat(CommandSpecs.types()).containsExactlyInAnyOrder(CommandTypes.all());
-        assertThat(CommandSpecs.cases()).isEqualTo(EnumSet.complementOf(EnumSet.of(CommandCase.COMMAND_NOT_SET)));
+        assertThat(CommandSpecs.all()).<Class<?>>map(CommandSpec::type).containsExactlyInAnyOrder(CommandTypes.all());
+        assertThat(CommandSpecs.all())
+                .map(CommandSpec::wireCase)
+                .containsExactlyInAnyOrderElementsOf(EnumSet.complementOf(EnumSet.of(CommandCase.COMMAND_NOT_SET)));
+    }
+
+    /** Reading builds the command's mapper, which throws an error if a component has no field. */
+    @Test
+    void everyComponentOfEveryCommandHasAField() {
+        assertThat(CommandSpecs.all())
+                .allSatisfy(spec -> assertThat(catchThrowable(() -> spec.read(Operation.getDefaultInstance())))
+                        .satisfiesAnyOf(
+                                thrown -> assertThat(thrown).isNull(),
+                                thrown -> assertThat(thrown).isInstanceOf(MalformedEntryException.class)));
     }
 
     @Test

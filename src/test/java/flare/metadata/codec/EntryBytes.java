@@ -1,5 +1,9 @@
 package flare.metadata.codec;
 
+import flare.metadata.Command;
+import flare.metadata.wire.Operation;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.List;
 
 /** Encodes log entries in the same way as a proposing process. */
@@ -12,6 +16,15 @@ public final class EntryBytes {
         return entry.time().equals(LogTime.of(entry.stampMillis()))
                 ? proposed
                 : EntryCodec.stamp(proposed, entry.time());
+    }
+
+    /** Returns the command as a peer parses it, without validating it. */
+    static Operation operation(Command<?> command) {
+        try {
+            return Operation.parseFrom(CommandSpecs.of(command).write(command));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     /** Encodes an entry. Throws {@link flare.model.FlareException} if a command is invalid. */

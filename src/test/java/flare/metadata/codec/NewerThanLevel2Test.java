@@ -17,6 +17,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.Collection;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
@@ -36,6 +37,13 @@ class NewerThanLevel2Test {
 
     private static final int LEVEL = 2;
 
+    /** The fixture lists these fields under their former names, which are not part of the encoding. */
+    private static final Map<String, String> RENAMED = Map.of(
+            "Operation.order_worker", "Operation.control_worker",
+            "OrderWorkerOrder.order", "OrderWorkerOrder.action",
+            "SetClusterSettingsOrder.wanted_copies", "SetClusterSettingsOrder.copies",
+            "SetClusterSettingsOrder.placement_strategy", "SetClusterSettingsOrder.strategy");
+
     private final Set<String> known = known();
 
     @Test
@@ -45,10 +53,8 @@ class NewerThanLevel2Test {
         newer.removeAll(known);
         for (Golden golden : Golden.values()) {
             for (Envelope envelope : golden.entry().commands()) {
-                Operation.Builder operation = Operation.newBuilder();
                 CommandSpec<?, ?> spec = CommandSpecs.of(envelope.command());
-                spec.write(envelope.command(), operation);
-                Set<String> used = used(operation.build());
+                Set<String> used = used(EntryBytes.operation(envelope.command()));
                 if (!known.containsAll(used)) {
                     assertThat(spec.level(envelope.command()))
                             .as("level of %s", envelope.command())
@@ -137,6 +143,7 @@ class NewerThanLevel2Test {
         try (InputStream stream = NewerThanLevel2Test.class.getResourceAsStream("/flare/metadata/level-2-knows.txt")) {
             return new String(Objects.requireNonNull(stream).readAllBytes(), StandardCharsets.UTF_8)
                     .lines()
+                    .map(name -> RENAMED.getOrDefault(name, name))
                     .collect(Collectors.toSet());
         } catch (IOException e) {
             throw new AssertionError(e);

@@ -205,16 +205,16 @@ final class ModelCopies {
     }
 
     Command.Done commit(Command.CommitCopy commit) {
-        Copy copy = new Copy(commit.target(), commit.chunk());
+        Copy copy = new Copy(commit.node(), commit.chunk());
         isPending(copy, commit.pendingIndex());
         ChunkRecord chunk = blobs.live(commit.chunk());
         pending.remove(copy);
-        locate(chunk, commit.target());
+        locate(chunk, commit.node());
         return new Command.Done();
     }
 
     Command.Done abandon(Command.AbandonCopy abandon) {
-        Copy copy = new Copy(abandon.target(), abandon.chunk());
+        Copy copy = new Copy(abandon.node(), abandon.chunk());
         isPending(copy, abandon.pendingIndex());
         pending.remove(copy);
         putFreed(copy, Math.max(entry.index(), abandon.pendingIndex() + 1));
