@@ -62,7 +62,7 @@ visit('refuses the user name root, and labels the root account in the trace', as
   await assertReadable(page.getByRole('dialog').getByRole('alert'), /reserved for the root account/);
   await page.getByRole('button', { name: 'Cancel' }).click();
 
-  await page.getByRole('link', { name: 'Trace' }).click();
+  await page.getByRole('link', { name: 'Trace', exact: true }).click();
   await page.getByText('Waiting for requests').or(page.getByText('Newest first')).waitFor();
   await list(ROOT);
   await page.getByRole('row').getByText('Root account').first().waitFor();

@@ -8,7 +8,7 @@ import { open, visit } from './world.js';
 /** @typedef {import('./world.js').Page} Page */
 
 const APP = readFileSync(new URL('../../main/resources/console/app.js', import.meta.url), 'utf8');
-const SCREENS = [...APP.matchAll(/(\w+): \{\s+load: \(\) =>/g)].map(([, screen]) => screen);
+const SCREENS = [...APP.matchAll(/^ {2}(\w+): \{/gm)].map(([, screen]) => screen);
 const API = /\/console\/(admin\/|s3\/|keys|search)/;
 
 /** @param {string} path @param {unknown} [json] */

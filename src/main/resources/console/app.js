@@ -12,120 +12,32 @@ import { link, parse } from './routes.js';
 import { finishLogin } from './sso.js';
 import { uploads } from './uploads.js';
 
-/** @typedef {{ load: () => Promise<unknown>, show: (route: import('./routes.js').Route) => unknown, place: string }} Screen */
+/** @typedef {{ show: (route: import('./routes.js').Route) => unknown, place: string, module?: string }} Screen */
 
-/** @type {Record<string, Screen>} */
+/** Each screen's module in screens/ has the screen's name, unless `module` is set. @type {Record<string, Screen>} */
 const SCREENS = {
-  overview: {
-    load: () => import('./screens/overview.js'),
-    show: () => html`<flare-overview></flare-overview>`,
-    place: 'overview',
-  },
-  buckets: {
-    load: () => import('./screens/buckets.js'),
-    show: () => html`<flare-buckets></flare-buckets>`,
-    place: 'buckets',
-  },
-  browse: {
-    load: () => import('./screens/browse.js'),
-    show: (route) => html`<flare-browse .route=${route}></flare-browse>`,
-    place: 'buckets',
-  },
-  bucket: {
-    load: () => import('./screens/bucket.js'),
-    show: (route) => html`<flare-bucket .route=${route}></flare-bucket>`,
-    place: 'buckets',
-  },
-  object: {
-    load: () => import('./screens/object.js'),
-    show: (route) => html`<flare-object .route=${route}></flare-object>`,
-    place: 'buckets',
-  },
-  changes: {
-    load: () => import('./screens/changes.js'),
-    show: (route) => html`<flare-changes .route=${route}></flare-changes>`,
-    place: 'buckets',
-  },
-  history: {
-    load: () => import('./screens/history.js'),
-    show: (route) => html`<flare-history .route=${route}></flare-history>`,
-    place: 'buckets',
-  },
-  users: {
-    load: () => import('./screens/users.js'),
-    show: () => html`<flare-users></flare-users>`,
-    place: 'users',
-  },
-  user: {
-    load: () => import('./screens/user.js'),
-    show: (route) => html`<flare-user .route=${route}></flare-user>`,
-    place: 'users',
-  },
-  groups: {
-    load: () => import('./screens/groups.js'),
-    show: () => html`<flare-groups></flare-groups>`,
-    place: 'users',
-  },
-  group: {
-    load: () => import('./screens/group.js'),
-    show: (route) => html`<flare-group .route=${route}></flare-group>`,
-    place: 'users',
-  },
-  policies: {
-    load: () => import('./screens/policies.js'),
-    show: () => html`<flare-policies></flare-policies>`,
-    place: 'users',
-  },
-  policy: {
-    load: () => import('./screens/policy.js'),
-    show: (route) => html`<flare-policy .route=${route}></flare-policy>`,
-    place: 'users',
-  },
-  encryption: {
-    load: () => import('./screens/encryption-keys.js'),
-    show: () => html`<flare-encryption-keys></flare-encryption-keys>`,
-    place: 'users',
-  },
-  keys: {
-    load: () => import('./screens/keys.js'),
-    show: () => html`<flare-own-keys></flare-own-keys>`,
-    place: 'keys',
-  },
-  notifications: {
-    load: () => import('./screens/notifications.js'),
-    show: () => html`<flare-notifications></flare-notifications>`,
-    place: 'notifications',
-  },
-  replication: {
-    load: () => import('./screens/replication.js'),
-    show: () => html`<flare-replication></flare-replication>`,
-    place: 'notifications',
-  },
-  targets: {
-    load: () => import('./screens/targets.js'),
-    show: () => html`<flare-targets></flare-targets>`,
-    place: 'notifications',
-  },
-  audit: {
-    load: () => import('./screens/audit.js'),
-    show: () => html`<flare-audit></flare-audit>`,
-    place: 'notifications',
-  },
-  nodes: {
-    load: () => import('./screens/nodes.js'),
-    show: () => html`<flare-nodes></flare-nodes>`,
-    place: 'nodes',
-  },
-  work: {
-    load: () => import('./screens/work.js'),
-    show: () => html`<flare-work></flare-work>`,
-    place: 'work',
-  },
-  trace: {
-    load: () => import('./screens/trace.js'),
-    show: () => html`<flare-trace></flare-trace>`,
-    place: 'trace',
-  },
+  overview: { show: () => html`<flare-overview></flare-overview>`, place: 'overview' },
+  buckets: { show: () => html`<flare-buckets></flare-buckets>`, place: 'buckets' },
+  browse: { show: (route) => html`<flare-browse .route=${route}></flare-browse>`, place: 'buckets' },
+  bucket: { show: (route) => html`<flare-bucket .route=${route}></flare-bucket>`, place: 'buckets' },
+  object: { show: (route) => html`<flare-object .route=${route}></flare-object>`, place: 'buckets' },
+  changes: { show: (route) => html`<flare-changes .route=${route}></flare-changes>`, place: 'buckets' },
+  history: { show: (route) => html`<flare-history .route=${route}></flare-history>`, place: 'buckets' },
+  users: { show: () => html`<flare-users></flare-users>`, place: 'users' },
+  user: { show: (route) => html`<flare-user .route=${route}></flare-user>`, place: 'users' },
+  groups: { show: () => html`<flare-groups></flare-groups>`, place: 'users' },
+  group: { show: (route) => html`<flare-group .route=${route}></flare-group>`, place: 'users' },
+  policies: { show: () => html`<flare-policies></flare-policies>`, place: 'users' },
+  policy: { show: (route) => html`<flare-policy .route=${route}></flare-policy>`, place: 'users' },
+  encryption: { show: () => html`<flare-encryption-keys></flare-encryption-keys>`, place: 'users', module: 'encryption-keys' },
+  keys: { show: () => html`<flare-own-keys></flare-own-keys>`, place: 'keys' },
+  notifications: { show: () => html`<flare-notifications></flare-notifications>`, place: 'notifications' },
+  replication: { show: () => html`<flare-replication></flare-replication>`, place: 'notifications' },
+  targets: { show: () => html`<flare-targets></flare-targets>`, place: 'notifications' },
+  audit: { show: () => html`<flare-audit></flare-audit>`, place: 'notifications' },
+  nodes: { show: () => html`<flare-nodes></flare-nodes>`, place: 'nodes' },
+  work: { show: () => html`<flare-work></flare-work>`, place: 'work' },
+  trace: { show: () => html`<flare-trace></flare-trace>`, place: 'trace' },
 };
 
 /** @type {{ name: string, label: string, icon: import('./parts/icon.js').IconName, needs?: "administrator" | "ownKeys" }[]} */
@@ -209,8 +121,9 @@ class Console extends Part {
   }
 
   get screen() {
-    const screen = Object.hasOwn(SCREENS, this.route.screen) ? SCREENS[this.route.screen] : SCREENS.overview;
-    return screen === SCREENS.overview && !me().administrator ? SCREENS.buckets : screen;
+    const wanted = Object.hasOwn(SCREENS, this.route.screen) ? this.route.screen : 'overview';
+    const name = wanted === 'overview' && !me().administrator ? 'buckets' : wanted;
+    return { module: name, ...SCREENS[name] };
   }
 
   async leave() {
@@ -228,7 +141,7 @@ class Console extends Part {
       void import('./screens/login.js');
       return html`<main><flare-login .providerFailure=${this.loginFailure} @done=${this.begin}></flare-login></main>`;
     }
-    void this.screen.load().catch(() => toast('This part of the console could not be loaded. Reload the page.'));
+    void import(`./screens/${this.screen.module}.js`).catch(() => toast('This part of the console could not be loaded. Reload the page.'));
     return html`<a class="skip" href="#main" @click=${this.skip}>Skip to content</a>
       <header class="side">
         <a class="brand" href="#/"><img src="icon.svg" alt="" />Flare</a>
