@@ -106,8 +106,11 @@ visit(
     await addUser('mobile');
     await open(page, 'user/mobile', closed);
     await logIn(page, ROOT);
-    const heading = await page.getByRole('heading', { name: 'Permissions' }).boundingBox();
-    assert.ok(heading && heading.height < 30, `The heading is ${heading?.height} pixels high`);
+    for (const width of [412, 390, 375, 360]) {
+      await page.setViewportSize({ ...PHONE.viewport, width });
+      const heading = await page.getByRole('heading', { name: 'Permissions' }).boundingBox();
+      assert.ok(heading && heading.height < 30, `At ${width} pixels, the heading is ${heading?.height} pixels high`);
+    }
 
     await page.getByRole('link', { name: 'Nodes' }).click();
     await assertReadable(page.getByText('/mnt/disk1'));
