@@ -2,8 +2,6 @@ package flare.s3;
 
 import flare.auth.iam.AuditIdentity;
 import flare.auth.iam.Login;
-import flare.auth.iam.Principal;
-import flare.config.MinioBehavior;
 import flare.config.Settings;
 import flare.http.AuditAttribute;
 import flare.http.ClientAddressResolver;
@@ -14,14 +12,12 @@ import flare.http.server.AuditedHandler;
 import flare.http.server.HttpServer;
 import flare.http.server.LazyRoutes;
 import flare.model.BucketName;
-import flare.model.Fault;
 import flare.model.FlareException;
 import flare.model.Origin;
 import flare.object.EncryptionDefaults;
 import flare.s3.authn.AuthenticatedRequest;
 import flare.s3.authn.Authenticator;
 import flare.s3.authn.LoginAuthenticator;
-import flare.s3.authz.Authorization;
 import flare.s3.authz.AuthorizedRequest;
 import flare.s3.authz.RequestPermissions;
 import flare.s3.minio.DefaultCors;
@@ -368,27 +364,18 @@ public final class S3Endpoint implements Function<HttpRequest, CompletionStage<H
                                         exchange,
                                         () -> handleAuthorized(
                                                 exchange, operation, AuthorizedRequest.of(request, rights)))
-                                .exceptionallyCompose(failure -> CompletableFuture.failedFuture(
-                                        hideExistence(S3Errors.of(failure), operation, request.principal(), rights)))));
+                                .exceptionallyCompose(failure -> CompletableFuture.failedFuture(ExistenceErrors.hide(
+                                        S3Errors.of(failure),
+                                        operation,
+                                        request.principal(),
+                                        rights,
+                                        access.minio())))));
     }
 
     private CompletionStage<HttpResponse> handleAuthorized(
             Exchange exchange, Operation operation, AuthorizedRequest request) {
         exchange.trace().ifPresent(details -> details.end(TraceDetails.Phase.AUTHORIZE));
         return handlers.handle(operation, request);
-    }
-
-    /** Hides missing keys and delete markers from callers who may not list the bucket. */
-    private FlareException hideExistence(
-            FlareException error, Operation operation, Principal principal, RequestPermissions rights) {
-        boolean revealsExistence = error.fault() == Fault.NO_SUCH_KEY || error.fault() == Fault.NO_SUCH_VERSION;
-        if (revealsExistence && !rights.mayList() && !access.minio().has(MinioBehavior.Rule.VISIBLE_MISSING_KEYS)) {
-            return Authorization.deniedForMissingKey(principal, operation.name());
-        }
-        // For a copy, the response headers describe the target, so do not report the source's delete marker.
-        return operation.route().rule().copies() && error.deleteMarker().isPresent()
-                ? new FlareException(error.fault(), String.valueOf(error.getMessage()), error)
-                : error;
     }
 
     /** Runs a step with the request id in the logging context, and turns an exception into a failed stage. */

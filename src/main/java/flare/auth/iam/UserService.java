@@ -17,7 +17,6 @@ import flare.model.user.KeyMode;
 import flare.model.user.KeyOptions;
 import flare.model.user.PolicyName;
 import flare.model.user.SessionSecret;
-import flare.model.user.SharedPolicy;
 import flare.model.user.TrustRule;
 import flare.model.user.UserInfo;
 import flare.model.user.UserKey;
@@ -47,7 +46,7 @@ public final class UserService {
     private final AccountLocks locks;
     private final RootSessions rootSessions;
     private final InstantSource clock;
-    private final SharedPolicyCache cache = new SharedPolicyCache();
+    private final AccountReader accounts;
 
     public UserService(Metadata metadata, Duration commitTimeout) {
         this(metadata, commitTimeout, InstantSource.system());
@@ -59,6 +58,7 @@ public final class UserService {
         this.revocations = new RevocationRecords(store, upgradeTime, clock);
         this.locks = new AccountLocks(store);
         this.rootSessions = new RootSessions(new CursorStore(store));
+        this.accounts = new AccountReader(store);
         this.clock = clock;
     }
 
@@ -69,6 +69,7 @@ public final class UserService {
         this.revocations = new RevocationRecords(fenced, upgradeTime, service.clock);
         this.locks = service.locks;
         this.rootSessions = service.rootSessions;
+        this.accounts = new AccountReader(fenced);
         this.clock = service.clock;
     }
 
@@ -84,53 +85,12 @@ public final class UserService {
 
     /** Returns the owner of an access key, even if the key is disabled. */
     public CompletionStage<Optional<KeyHolder>> findAccessKey(String accessKey) {
-        return readAccount(withPolicies -> new Query.FindAccessKey(accessKey, withPolicies))
-                .thenApply(found -> found.map(account -> keyHolder(account, accessKey)));
-    }
-
-    private static KeyHolder keyHolder(Query.Account account, String accessKey) {
-        UserInfo user = account.user();
-        UserKey key = user.key(accessKey)
-                .filter(known -> known.limited() == account.keyLimit().isPresent())
-                .orElseThrow(() -> new IllegalStateException("The index row of access key " + accessKey
-                        + " does not match the keys of user " + user.name()));
-        Restrictions restrictions = Restrictions.ofKey(account.keyLimit(), key.expires());
-        return new KeyHolder(key, new Principal.User(user, account.policies(), restrictions));
+        return accounts.findAccessKey(accessKey);
     }
 
     /** Returns a user as an unrestricted principal, even if the user is disabled. */
     public CompletionStage<Optional<Principal.User>> findPrincipal(CanonicalId id) {
-        return readAccount(withPolicies -> new Query.GetAccount(id, withPolicies))
-                .thenApply(found -> found.map(
-                        account -> new Principal.User(account.user(), account.policies(), Restrictions.NONE)));
-    }
-
-    /**
-     * Reads an account and adds its cached policies. On a cache miss the whole query is repeated, so that the key, the
-     * user and the policies always come from one snapshot.
-     */
-    private CompletionStage<Optional<Query.Account>> readAccount(
-            Function<Boolean, Query<Optional<Query.Account>>> query) {
-        return store.read(query.apply(false)).thenCompose(found -> {
-            if (found.filter(UserService::hasSharedPolicies).isEmpty()) {
-                return CompletableFuture.completedFuture(found);
-            }
-            Optional<Query.Account> cached =
-                    cache.get(found.get()).map(policies -> withPolicies(found.get(), policies));
-            return cached.isPresent()
-                    ? CompletableFuture.completedFuture(cached)
-                    : store.read(query.apply(true))
-                            .thenApply(again -> again.map(account -> withPolicies(account, cache.put(account))));
-        });
-    }
-
-    private static boolean hasSharedPolicies(Query.Account account) {
-        return !account.user().attachedPolicies().isEmpty()
-                || !account.user().groups().isEmpty();
-    }
-
-    private static Query.Account withPolicies(Query.Account account, List<SharedPolicy> policies) {
-        return new Query.Account(account.user(), account.keyLimit(), account.policyVersion(), policies);
+        return accounts.findPrincipal(id);
     }
 
     /** Returns the user that was created for an account at an identity provider. */

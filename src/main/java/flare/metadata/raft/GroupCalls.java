@@ -1,6 +1,7 @@
 package flare.metadata.raft;
 
 import flare.metadata.Unavailable;
+import flare.metadata.ratis.CallIds;
 import flare.metadata.ratis.RatisProperties;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;

@@ -4,6 +4,7 @@ import flare.metadata.ProvisionalGap;
 import flare.metadata.Query;
 import flare.metadata.codec.EntryCodec;
 import flare.metadata.codec.LogTime;
+import flare.metadata.ratis.LateCalls;
 import flare.metadata.ratis.RatisProperties;
 import java.io.IOException;
 import java.util.Optional;

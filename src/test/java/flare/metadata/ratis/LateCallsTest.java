@@ -1,4 +1,4 @@
-package flare.metadata.raft;
+package flare.metadata.ratis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,4 +1,4 @@
-package flare.metadata.raft;
+package flare.metadata.ratis;
 
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -11,7 +11,7 @@ import org.apache.ratis.protocol.ClientId;
  * Detects calls that arrive after their caller has timed out. When a network partition heals, delayed packets may be
  * delivered, and a write that was abandoned long ago could then overwrite newer writes. Thread-safe.
  */
-final class LateCalls {
+public final class LateCalls {
 
     /** The maximum number of tracked callers. Each restart of a process counts as a new caller. */
     private static final int MAX_CALLERS = 256;
@@ -31,14 +31,14 @@ final class LateCalls {
         }
     };
 
-    LateCalls(Duration timeout, LongSupplier nanoTime) {
+    public LateCalls(Duration timeout, LongSupplier nanoTime) {
         // Reduce the limit by the drift allowance, so that no call older than the timeout is accepted.
         this.limitMicros = micros(timeout.toNanos()) * DRIFT / (DRIFT + 1);
         this.nanoTime = nanoTime;
     }
 
     /** Always returns false for a caller's first call, and for older releases that do not use {@link CallIds}. */
-    synchronized boolean isLate(ClientId caller, long callId) {
+    public synchronized boolean isLate(ClientId caller, long callId) {
         if (callId < CallIds.FIRST) {
             return false;
         }
