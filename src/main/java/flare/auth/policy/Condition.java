@@ -176,6 +176,11 @@ record Condition(
                 && values.stream().allMatch(expected -> expected.pattern().isFixed());
     }
 
+    /** Returns true if the condition limits access to specific users, so that no anonymous request meets it. */
+    boolean limitsUsers() {
+        return limitsRequesters() && comparison != Comparison.IP_ADDRESS;
+    }
+
     private static boolean isNarrow(AddressBlock block) {
         boolean ipv4 = block.address().getAddress().length == Integer.BYTES;
         return block.prefixBits() >= (ipv4 ? MIN_IPV4_BITS : MIN_IPV6_BITS);

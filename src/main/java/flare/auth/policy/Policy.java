@@ -150,15 +150,22 @@ public final class Policy {
         return statements.stream().anyMatch(Policy::isPublic);
     }
 
-    List<Statement> publicStatements() {
-        return statements.stream().filter(Policy::isPublic).toList();
+    /** Returns the statements that can allow an anonymous request, even if only from a narrow address range. */
+    List<Statement> anonymousStatements() {
+        return statements.stream()
+                .filter(statement -> allowsAnyoneUnless(statement, Condition::limitsUsers))
+                .toList();
     }
 
-    private static boolean isPublic(Statement statement) {
+    static boolean isPublic(Statement statement) {
+        return allowsAnyoneUnless(statement, Condition::limitsRequesters);
+    }
+
+    private static boolean allowsAnyoneUnless(Statement statement, Predicate<Condition> limit) {
         return statement.allows()
                 && statement.principals().isPresent()
                 && statement.principals().get().wildcard()
-                && statement.conditions().stream().noneMatch(Condition::limitsRequesters);
+                && statement.conditions().stream().noneMatch(limit);
     }
 
     public Set<String> userNames() {

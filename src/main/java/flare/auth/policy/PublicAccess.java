@@ -6,7 +6,8 @@ import java.util.stream.Stream;
 
 /**
  * The access that a bucket grants to the public, and its causes. Unlike {@link BucketAccess#isPublic}, it leaves out the
- * grants that Block Public Access ignores. As in S3, a Deny statement does not make a public statement private.
+ * grants that Block Public Access ignores, and includes anonymous access from narrow address ranges. As in S3, a Deny
+ * statement does not make a public statement private.
  *
  * @param reasons one sentence for each grant that makes the bucket public
  * @param notes one sentence for each public grant that is ignored, and one if objects can be public by themselves
@@ -27,6 +28,17 @@ public record PublicAccess(Level level, List<String> reasons, List<String> notes
     private static final String READ = "read objects";
     private static final String LIST = "list objects";
 
+    /** The actions on a bucket that can expose or destroy its objects. */
+    private static final String[] BUCKET_CHANGES = {
+        "s3:putbucketpolicy",
+        "s3:deletebucketpolicy",
+        "s3:putbucketacl",
+        "s3:putbucketversioning",
+        "s3:putlifecycleconfiguration",
+        "s3:putreplicationconfiguration",
+        "s3:deletebucket"
+    };
+
     public PublicAccess {
         reasons = List.copyOf(reasons);
         notes = List.copyOf(notes);
@@ -37,19 +49,22 @@ public record PublicAccess(Level level, List<String> reasons, List<String> notes
         List<String> reasons = new ArrayList<>();
         List<String> notes = new ArrayList<>();
         List<String> granted = new ArrayList<>();
-        List<Statement> open = bucket.policy().map(Policy::publicStatements).orElse(List.of());
+        List<Statement> open = bucket.policy().map(Policy::anonymousStatements).orElse(List.of());
+        boolean ignored = bucket.blockOrNone().restrictPublicBuckets()
+                && bucket.policy().filter(Policy::isPublic).isPresent();
         for (Statement statement : open) {
             String name = "Statement " + statement.number()
                     + statement.sid().map(sid -> " (" + sid + ")").orElse("") + " of the bucket policy";
-            if (bucket.blockOrNone().restrictPublicBuckets()) {
+            if (ignored) {
                 notes.add(name + " is public, but is ignored because of Block public access.");
             } else {
                 granted.addAll(abilities(statement));
-                reasons.add(name + " lets anyone " + String.join(" and ", abilities(statement))
-                        + (statement.conditions().isEmpty() ? "." : ", if its conditions are met."));
+                reasons.add(name + " lets anyone " + String.join(" and ", abilities(statement)) + limitOf(statement));
             }
         }
-        Level level = levelOf(granted.stream().distinct().sorted().toList());
+        Level level = ignored || open.stream().allMatch(Policy::isPublic)
+                ? levelOf(granted.stream().distinct().sorted().toList())
+                : Level.OTHER;
         boolean aclsApply = bucket.hasAcls() && !bucket.blockOrNone().ignorePublicAcls();
         if (bucket.acl().isPublic() && aclsApply) {
             level = Level.OTHER;
@@ -63,6 +78,13 @@ public record PublicAccess(Level level, List<String> reasons, List<String> notes
         }
         return new PublicAccess(
                 level, reasons, notes, open.stream().map(Statement::number).toList());
+    }
+
+    private static String limitOf(Statement statement) {
+        if (!Policy.isPublic(statement)) {
+            return " from certain IP addresses.";
+        }
+        return statement.conditions().isEmpty() ? "." : ", if its conditions are met.";
     }
 
     private static Level levelOf(List<String> sortedAbilities) {
@@ -79,7 +101,8 @@ public record PublicAccess(Level level, List<String> reasons, List<String> notes
                         ability(statement, READ, "s3:getobject", "s3:getobjectversion"),
                         ability(statement, LIST, "s3:listbucket", "s3:listbucketversions"),
                         ability(statement, "write objects", "s3:putobject", "s3:putobjectacl", "s3:putobjecttagging"),
-                        ability(statement, "delete objects", "s3:deleteobject", "s3:deleteobjectversion"))
+                        ability(statement, "delete objects", "s3:deleteobject", "s3:deleteobjectversion"),
+                        ability(statement, "change the bucket", BUCKET_CHANGES))
                 .flatMap(List::stream)
                 .toList();
         return known.isEmpty() ? List.of("perform its actions") : known;

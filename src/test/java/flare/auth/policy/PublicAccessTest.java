@@ -45,12 +45,42 @@ class PublicAccessTest {
                         "The access control list is public, but is ignored because of Block public access.");
     }
 
+    @Test
+    void reportsAnonymousAccessFromAnAddressRange() {
+        String policy = """
+                {"Statement": {"Effect": "Allow", "Principal": "*", "Action": "s3:GetObject",
+                  "Resource": "arn:aws:s3:::photos/*", "Condition": %s}}""";
+        String network = "{\"IpAddress\": {\"aws:SourceIp\": \"192.168.0.0/16\"}}";
+        String user = "{\"StringEquals\": {\"aws:username\": \"anna\"}}";
+
+        // Block Public Access does not regard a narrow range as public, so the statement still applies.
+        PublicAccess access = verdict(policy.formatted(network), "private", Set.of("RestrictPublicBuckets"));
+
+        assertThat(access.level()).isEqualTo(PublicAccess.Level.OTHER);
+        assertThat(access.statements()).containsExactly(1);
+        assertThat(access.reasons())
+                .containsExactly("Statement 1 of the bucket policy lets anyone read objects from certain IP addresses.");
+        assertThat(verdict(policy.formatted(user), "private", Set.of()).level()).isEqualTo(PublicAccess.Level.PRIVATE);
+    }
+
+    @Test
+    void doesNotReportAccessToTheSettingsAsReadOnly() {
+        PublicAccess access = verdict("s3:GetObject\", \"s3:PutBucketPolicy", "*", "private", Set.of());
+
+        assertThat(access.level()).isEqualTo(PublicAccess.Level.OTHER);
+        assertThat(access.reasons().get(0)).contains("change the bucket");
+    }
+
     private static PublicAccess verdict(String action, String principal, String acl, Set<String> block) {
         String policy = """
                 {"Statement": [
                   {"Effect": "Deny", "Principal": "*", "Action": "s3:GetObject", "Resource": "arn:aws:s3:::photos/own/*"},
-                  {"Sid": "Open", "Effect": "Allow", "Principal": {"AWS": "%s"}, "Action": "%s",
-                   "Resource": "arn:aws:s3:::photos/*"}]}""".formatted(principal, action);
+                  {"Sid": "Open", "Effect": "Allow", "Principal": {"AWS": "%s"}, "Action": ["%s"],
+                   "Resource": ["arn:aws:s3:::photos", "arn:aws:s3:::photos/*"]}]}""".formatted(principal, action);
+        return verdict(policy, acl, block);
+    }
+
+    private static PublicAccess verdict(String policy, String acl, Set<String> block) {
         return PublicAccess.of(new BucketAccess(
                 BUCKET,
                 "",
