@@ -151,3 +151,27 @@ visit('keeps a user, an inline policy and a target that another client has chang
   await dialog.getByText(CONFLICT).waitFor();
   assert.match(await admin('DELETE', `targets/${name}`), /theirs/);
 });
+
+visit('removes neither an inline policy nor a target that another client has changed', async (page) => {
+  const name = await newBucket();
+  const dialog = page.getByRole('dialog');
+  await admin('PUT', `users/${name}`, {});
+  await admin('PUT', `users/${name}/policies/own`, allowing('s3:GetObject'));
+  await open(page, `user/${name}`);
+  await press(page, 'Remove own');
+  await dialog.waitFor();
+  await admin('PUT', `users/${name}/policies/own`, allowing('s3:ListBucket'));
+  await press(dialog, 'Remove policy');
+  await dialog.getByText(CONFLICT).waitFor();
+  await press(dialog, 'Cancel');
+  assert.match(await admin('GET', `users/${name}/policies/own`), /s3:ListBucket/);
+
+  await admin('POST', `targets/${name}`, { kind: 'webhook', options: { url: `${server.objects}/${name}` }, buckets: [name] });
+  await open(page, 'targets');
+  await press(page.getByRole('region', { name }), 'Remove…');
+  await dialog.waitFor();
+  await admin('PATCH', `targets/${name}`, { buckets: [name, 'theirs'] });
+  await press(dialog, 'Remove');
+  await dialog.getByText(CONFLICT).waitFor();
+  assert.match(await admin('DELETE', `targets/${name}`), /theirs/);
+});

@@ -99,3 +99,16 @@ visit(
   },
   TOKYO,
 );
+
+visit('does not bypass a retention that another client has extended', async (page) => {
+  const path = await lockable({ 'x-amz-object-lock-mode': 'GOVERNANCE', 'x-amz-object-lock-retain-until-date': '2080-01-01T00:00:00Z' });
+  const { dialog, edit, button } = controls(page);
+  await open(page, `object/${path}`);
+  await edit();
+  await dialog.getByRole('radio', { name: 'No retention' }).check();
+  const extended = '<Retention><Mode>GOVERNANCE</Mode><RetainUntilDate>2090-01-01T00:00:00Z</RetainUntilDate></Retention>';
+  await server.s3('PUT', `${path}?retention`, extended);
+  await button.click();
+  await dialog.getByText('Someone else has changed').waitFor();
+  assert.match(String(await server.s3('GET', `${path}?retention`)), /2090/);
+});

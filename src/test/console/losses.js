@@ -122,3 +122,51 @@ visit('previews a restore from history again if the bucket has changed', async (
   await dialogSays(page, '1 changed object is reverted.');
   assert.equal(await read(`${bucket}/a`), 'new');
 });
+
+visit('does not purge an object that was restored after the announcement', async (page) => {
+  const bucket = await newBucket({ versions: true });
+  await server.s3('PUT', `${bucket}/a`, 'only copy');
+  await server.s3('DELETE', `${bucket}/a`);
+  await open(page, `browse/${bucket}?deleted=yes`);
+  await page.getByLabel('Select a', { exact: true }).check();
+  await page.getByRole('button', { name: 'Delete', exact: true }).click();
+  await dialogSays(page, 'This destroys 1 older version');
+  await server.s3('DELETE', `${bucket}/a?versionId=${(await versionsOf(bucket))[0].id}`);
+  await submit(page, 'Delete 2 versions');
+  await dialogSays(page, 'nothing was deleted');
+  assert.equal(await read(`${bucket}/a`), 'only copy');
+});
+
+visit('asks again if the older version to delete has become the live object', async (page) => {
+  const bucket = await newBucket({ versions: true });
+  await server.s3('PUT', `${bucket}/a`, 'first');
+  await server.s3('PUT', `${bucket}/a`, 'second');
+  await open(page, `object/${bucket}/a`);
+  await versionAction(page, 1, 'Delete version');
+  await dialogSays(page, 'This destroys 1 older version');
+  await server.s3('DELETE', `${bucket}/a?versionId=${(await versionsOf(bucket))[0].id}`);
+  await submit(page, 'Delete version');
+  await dialogSays(page, 'This destroys 1 live object');
+  assert.equal(await read(`${bucket}/a`), 'first');
+  await submit(page, 'Delete version');
+  await page.getByRole('dialog').waitFor({ state: 'detached' });
+  assert.deepEqual(await versionsOf(bucket), []);
+});
+
+visit('judges a loss by the versions if the user may not read the state of versioning', async (page) => {
+  const bucket = await newBucket();
+  await server.s3('PUT', `${bucket}/gone`, 'hidden');
+  await setVersioning(bucket, 'Enabled');
+  await server.s3('DELETE', `${bucket}/gone`);
+  await server.s3('PUT', `${bucket}/a`, 'x');
+  await setVersioning(bucket, 'Suspended');
+  await page.route(/\?versioning$/, (route) => route.fulfill({ status: 403 }));
+  await open(page, `browse/${bucket}`);
+  await rowAction(page, 'a', 'Copy');
+  await page.getByLabel('New path').fill('gone');
+  await submit(page, 'Copy');
+  await dialogSays(page, 'This may destroy 1 older version (6 B).');
+  await page.reload();
+  await rowAction(page, 'a', 'Delete');
+  await dialogSays(page, '1 object can be restored');
+});

@@ -131,3 +131,11 @@ test('says first that data cannot be rebuilt, and promises no healing', () => {
     '93 chunks have too few copies. Healing is waiting.',
   );
 });
+
+test('lets a user read the state of versioning, and recognizes a grant without that action', () => {
+  const grant = /** @type {const} */ ({ user: 'anna', level: 'write' });
+  const statement = userStatement('photos', grant);
+  const Action = statement.Action.filter((action) => action !== 's3:GetBucketVersioning');
+  assert.equal(Action.length, statement.Action.length - 1);
+  assert.deepEqual(grantOf('photos', { ...statement, Action }), grant);
+});

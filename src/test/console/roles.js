@@ -78,7 +78,7 @@ for (const [role, name] of [
     await page.route(API, async (route) => {
       if (!isCut && route.request().method() === 'PUT') {
         isCut = true;
-        await route.fetch();
+        assert.equal((await route.fetch()).status(), 200, 'the request takes effect, and only its response is lost');
       }
       await (isCut ? route.abort() : route.fallback());
     });

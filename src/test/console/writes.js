@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after } from 'node:test';
 import { dialogSays, head, read, rowAction, submit, upload } from './store.js';
-import { choose, newBucket, open, server, visit } from './world.js';
+import { choose, newBucket, open, openLoaded, server, visit } from './world.js';
 
 /** @param {import('./world.js').Page} page @param {string} name */
 async function createBucket(page, name) {
@@ -138,4 +138,52 @@ visit('aborts its multipart upload if the server refuses it', async (page) => {
   await choose(page, 'Upload files', LARGE);
   await page.getByRole('button', { name: 'Try again big' }).waitFor();
   assert.equal(await openUploads(page, bucket), 0);
+});
+
+visit('keeps metadata that is named like a standard header, or is not ASCII', async (page) => {
+  const path = `${await newBucket()}/a`;
+  const headers = { 'x-amz-meta-content-encoding': 'gzip', 'x-amz-meta-expires': 'never', 'x-amz-meta-x-amz-meta-twice': 'yes' };
+  const disposition = Buffer.from('attachment; filename="Grüße.txt"').toString('latin1');
+  await server.s3('PUT', path, 'x', { ...headers, 'content-disposition': disposition, 'x-amz-meta-raw': disposition });
+  const stored = async () => [...(await head(path))].filter(([name]) => /meta|encoding|expires|disposition/.test(name));
+  const before = await stored();
+  await open(page, `object/${path}`);
+  await page.getByRole('button', { name: 'Edit' }).click();
+  await page.getByRole('dialog').getByLabel('Type').fill('text/markdown');
+  await submit(page, 'Save');
+  await page.getByRole('dialog').waitFor({ state: 'detached' });
+  assert.deepEqual(await stored(), before);
+  await page.getByText('Grüße.txt').first().waitFor();
+});
+
+visit('saves behind a proxy that changes the ETags of compressed responses', async (page) => {
+  const bucket = await newBucket({ versions: true });
+  await server.s3('PUT', `${bucket}/a`, 'x');
+  await page.route(/\/s3\/[^?]+(\/a|\?versioning)$/, async (route) => {
+    const method = route.request().method();
+    if (!['GET', 'HEAD'].includes(method)) {
+      return route.fallback();
+    }
+    const response = await fetch(`${server.objects}/${route.request().url().split('/s3/')[1]}`, { method });
+    const headers = Object.fromEntries(response.headers);
+    await route.fulfill({ body: await response.text(), headers: { ...headers, etag: `W/${headers.etag.slice(0, -1)}-gzip"` } });
+  });
+  await open(page, `object/${bucket}/a`);
+  await rowAction(page, 'this object', 'Rename or move');
+  await page.getByLabel('New path').fill('moved');
+  await submit(page, 'Move');
+  await page.getByRole('heading', { name: 'moved', exact: true }).waitFor();
+  await openLoaded(page, `bucket/${bucket}`);
+  const panel = page.getByRole('region', { name: 'Versioning' });
+  await panel.getByRole('radio', { name: /^Off/ }).check();
+  await panel.getByRole('button', { name: 'Save' }).click();
+  await page.getByText('Versioning: saved').waitFor();
+});
+
+visit('sends no request for a name that the browser would resolve to another address', async (page) => {
+  await open(page, 'groups');
+  await page.getByRole('button', { name: 'New group' }).click();
+  await page.getByRole('dialog').getByLabel('Name').fill('..');
+  await submit(page, 'Create group');
+  await dialogSays(page, 'cannot be used in a browser');
 });

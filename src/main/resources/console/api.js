@@ -79,12 +79,26 @@ export async function noticeStatus(status) {
   }
 }
 
+/** Undoes the changes of a compressing proxy: nginx makes an ETag weak, and Apache appends the encoding. @param {string | null} header */
+export const originalEtag = (header) => (header ?? '').replace(/^W\/|-(gzip|br|zstd)(?="$)/g, '');
+
+/** Returns true for a path segment that a browser resolves, even if it is percent-encoded. @param {string} segment */
+export const isDots = (segment) => segment === '.' || segment === '..';
+
+/** @param {string[]} segments */
+export function rejectDots(segments) {
+  if (segments.some(isDots)) {
+    throw new Error('The names “.” and “..” cannot be used in a browser, which would send the request to another address');
+  }
+}
+
 /**
  * @param {string} path relative to the page
  * @param {{ method?: string, json?: unknown, text?: string, headers?: Record<string, string>, signal?: AbortSignal }} [options]
  * @returns {Promise<Response>}
  */
 export async function send(path, { method = 'GET', json, text, headers: more, signal } = {}) {
+  rejectDots(path.split('?')[0].split('/'));
   /** @type {Record<string, string>} */
   const headers = { ...more, ...(method === 'GET' ? {} : ownHeaders()) };
   if (json !== undefined) {

@@ -5,7 +5,7 @@
 import { me } from './api.js';
 import { count, duration, size } from './format.js';
 import { listHistories } from './history.js';
-import { listObjects, versioning, versionPages } from './objects.js';
+import { listObjects, listVersions, versioning, versionPages } from './objects.js';
 import { ifAllowed } from './s3.js';
 
 /** @typedef {import('./objects.js').Version} Version */
@@ -51,20 +51,31 @@ export async function protectionOf(bucket) {
 export async function assess(change, signal, onProgress) {
   const protection = await protectionOf(change.bucket);
   const empty = { protection, objects: 0, versions: 0, bytes: 0, restorable: 0, more: false };
-  const attempt = (/** @type {boolean} */ exact) => tally(change, { ...empty, exact, targets: [] }, signal, onProgress);
-  return (protection.state !== undefined && (await ifAllowed(attempt(true)))) || attempt(isById(change));
+  const attempt = (/** @type {boolean} */ all, /** @type {boolean} */ exact) =>
+    tally(change, all, { ...empty, exact, targets: [] }, signal, onProgress);
+  if (isById(change)) {
+    return attempt(true, true);
+  }
+  const isKnown = protection.state !== undefined;
+  return (await ifAllowed(attempt(!isKnown || protection.state === 'Suspended', isKnown))) ?? attempt(false, false);
 }
 
 /** @param {Change} change */
 const isById = ({ kind }) => kind === 'deleteVersions' || kind === 'purge';
 
-/** @param {Change} change @param {Loss} loss @param {AbortSignal} [signal] @param {(found: number) => void} [onProgress] */
-async function tally(change, loss, signal, onProgress) {
+/**
+ * @param {Change} change
+ * @param {boolean} all see {@link versionsOf}
+ * @param {Loss} loss
+ * @param {AbortSignal} [signal]
+ * @param {(found: number) => void} [onProgress]
+ */
+async function tally(change, all, loss, signal, onProgress) {
   const { state } = loss.protection;
   const byId = isById(change);
   for (const item of change.items) {
     let live = false;
-    for await (const each of versionsOf(change, item, byId || (loss.exact && state === 'Suspended'), signal)) {
+    for await (const each of versionsOf(change, item, all, signal)) {
       if (each.latest && loss.targets.length >= MAX_TARGETS) {
         return { ...loss, more: true };
       }
@@ -98,7 +109,8 @@ async function tally(change, loss, signal, onProgress) {
 async function* versionsOf({ bucket, version }, item, all, signal) {
   const live = { id: 'null', latest: true, marker: false, size: 0, modified: '', etag: '' };
   if (version) {
-    yield version;
+    const [newest] = (await listVersions({ bucket, prefix: version.key, signal })).versions;
+    yield { ...version, latest: newest?.key === version.key && newest.id === version.id };
   } else if (all) {
     for await (const page of versionPages(bucket, item.key, signal, !item.folder)) {
       yield* page;

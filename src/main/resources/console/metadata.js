@@ -30,6 +30,7 @@ const RENAMED = ['cache-control', 'content-disposition'];
  * @property {string} checksum the algorithm and the value; empty if the object has no checksum
  * @property {string} replication the replication status; empty if the version is not replicated
  * @property {Pair[]} metadata excluding Content-Type
+ * @property {Pair[]} headers the same metadata, as the server has sent it
  */
 
 /**
@@ -48,37 +49,54 @@ export async function facts(bucket, key, version, signal) {
     .headers()
     .filter(([name]) => !RENAMED.includes(name))
     .map(([name, value]) => ({ name: name.replace(/^x-flare-/, ''), value }));
+  const stored = all.filter(({ name }) => isMetadata(name));
   const sum = all.find((each) => /^x-amz-checksum-(?!type|mode)/.test(each.name));
   return {
     size: Number(response.header('Content-Length')),
     type: response.header('X-Flare-Content-Type') || response.header('Content-Type'),
     modified: new Date(response.header('Last-Modified')).toISOString(),
-    etag: response.header('ETag'),
+    etag: response.etag,
     version: response.header('x-amz-version-id'),
     replication: response.header('x-amz-replication-status'),
     checksum: sum ? `${sum.name.slice('x-amz-checksum-'.length).toUpperCase()} ${sum.value}` : '',
-    metadata: all
-      .filter(({ name }) => name.startsWith(USER) || KEPT.includes(name))
-      .map(({ name, value }) => ({ name: name.replace(USER, ''), value: decodeWords(value) })),
+    metadata: stored.map(displayed),
+    headers: stored,
   };
 }
+
+/** @param {string} header */
+const isMetadata = (header) => header.startsWith(USER) || KEPT.includes(header);
+
+/** Decodes a header, which the browser has read as Latin-1. A name keeps its prefix if it would be ambiguous. @param {Pair} header */
+function displayed({ name, value }) {
+  const short = name.replace(USER, '');
+  return { name: isMetadata(short) ? name : short, value: name.startsWith(USER) ? decodeWords(fromUtf8(value)) : fromUtf8(value) };
+}
+
+/** @param {string} bytes one character for each byte */
+const fromUtf8 = (bytes) => new TextDecoder().decode(Uint8Array.from(bytes, (character) => character.charCodeAt(0)));
+
+/** @param {string} value */
+const toUtf8 = (value) => String.fromCharCode(...new TextEncoder().encode(value));
 
 /**
  * Replaces the metadata by copying the object onto itself. In a versioned bucket this creates a new version.
  * @param {string} bucket
  * @param {{ key: string, etag: string }} object with its expected ETag
- * @param {{ type: string, metadata: Pair[], tags?: Pair[] }} wanted without tags, the object keeps its own
+ * @param {ObjectInfo & { tags?: Pair[] }} wanted without tags, the object keeps its own
  */
-export async function changeMetadata(bucket, object, { type, metadata, tags }) {
+export async function changeMetadata(bucket, object, { type, metadata, headers: stored, tags }) {
   /** @type {Record<string, string>} */
   const headers = { 'Content-Type': type, 'x-amz-metadata-directive': 'REPLACE' };
   for (const { name, value } of metadata) {
     if (!/^[\w!#$%&'*+.^`|~-]+$/.test(name)) {
       throw new Error(`The metadata name “${name}” cannot be sent in an HTTP header. Use letters, digits and hyphens, without spaces`);
     }
-    const lower = name.toLowerCase();
+    const header = (isMetadata(name.toLowerCase()) ? name : USER + name).toLowerCase();
+    const unchanged = stored.find((each) => each.name === header && displayed(each).value === value);
+    const encoded = unchanged?.value ?? (header.startsWith(USER) ? encodeWords(value) : toUtf8(value));
     // The browser sets Cache-Control itself, so the server takes the object's value from another header.
-    headers[lower === 'cache-control' ? `x-flare-${lower}` : KEPT.includes(lower) ? lower : USER + lower] = encodeWords(value);
+    headers[header === 'cache-control' ? `x-flare-${header}` : header] = encoded;
   }
   if (tags) {
     headers['x-amz-tagging-directive'] = 'REPLACE';
@@ -96,7 +114,7 @@ export function decodeWords(value) {
         : coded
             .replaceAll('_', ' ')
             .replace(/=([0-9A-F]{2})/gi, (/** @type {string} */ _all, /** @type {string} */ hex) => String.fromCharCode(parseInt(hex, 16)));
-    return new TextDecoder().decode(Uint8Array.from(plain, (character) => character.charCodeAt(0)));
+    return fromUtf8(plain);
   });
 }
 
@@ -105,7 +123,7 @@ export function encodeWords(value) {
   if (/^[\x20-\x7e]*$/.test(value)) {
     return value;
   }
-  return `=?UTF-8?B?${btoa(String.fromCharCode(...new TextEncoder().encode(value)))}?=`;
+  return `=?UTF-8?B?${btoa(toUtf8(value))}?=`;
 }
 
 /**

@@ -4,7 +4,9 @@
 
 /** @typedef {{ user: string, level: Level }} Grant */
 
-const READ = ['s3:GetObject', 's3:GetObjectVersion', 's3:ListBucket', 's3:ListBucketVersions', 's3:GetBucketLocation'];
+/** Lets the console tell a user what a deletion or an upload destroys. Older statements lack it. */
+const VERSIONING = 's3:GetBucketVersioning';
+const READ = ['s3:GetObject', 's3:GetObjectVersion', 's3:ListBucket', 's3:ListBucketVersions', 's3:GetBucketLocation', VERSIONING];
 const WRITE = [
   's3:PutObject',
   's3:DeleteObject',
@@ -48,7 +50,8 @@ export const isSame = (statement, generated) => JSON.stringify({ ...statement, S
 export function grantOf(bucket, statement) {
   const user = String(statement.Principal?.AWS).replace(/^.*:user\//, '');
   const grants = /** @type {Level[]} */ (['read', 'write']).map((level) => ({ user, level }));
-  return grants.find((grant) => isSame(statement, userStatement(bucket, grant)));
+  const basic = (/** @type {any} */ each) => ({ ...each, Action: [each.Action].flat().filter((action) => action !== VERSIONING) });
+  return grants.find((grant) => isSame(basic(statement), basic(userStatement(bucket, grant))));
 }
 
 /** @param {Level} level */

@@ -2,7 +2,7 @@
  * S3 client for the endpoint under s3/. It uses XMLHttpRequest, because that API reports upload progress and parses XML.
  * DOMParser cannot be used, because the page's Trusted Types policy forbids it.
  */
-import { noticeStatus, ownHeaders, ServerError, Unreachable } from './api.js';
+import { isDots, noticeStatus, originalEtag, ownHeaders, rejectDots, ServerError, Unreachable } from './api.js';
 
 /**
  * @typedef {object} S3Request
@@ -18,6 +18,7 @@ import { noticeStatus, ownHeaders, ServerError, Unreachable } from './api.js';
  * @property {number} status
  * @property {(name: string) => string} header returns an empty string for a missing header
  * @property {() => [string, string][]} headers returns all readable headers, with lowercase names
+ * @property {string} etag
  * @property {string} text
  * @property {Document | null} xml
  */
@@ -41,9 +42,6 @@ export function address(bucket, key = '', query = {}) {
 export const sourceHeader = ({ bucket, key, version }) =>
   `/${[bucket, key].map(encodeURIComponent).join('/')}${version ? `?versionId=${encodeURIComponent(version)}` : ''}`;
 
-/** @param {string} segment */
-const isDots = (segment) => segment === '.' || segment === '..';
-
 /**
  * @param {string} method
  * @param {string} bucket
@@ -53,9 +51,7 @@ const isDots = (segment) => segment === '.' || segment === '..';
  */
 export function s3(method, bucket, key, { query, headers = {}, body = null, signal, onSent } = {}) {
   return new Promise((resolve, reject) => {
-    if (isDots(bucket) || isDots(key)) {
-      throw new Error('The names “.” and “..” cannot be used in a browser, which would send the request to another address');
-    }
+    rejectDots([bucket, key]);
     const request = new XMLHttpRequest();
     const abort = () => request.abort();
     request.open(method, address(bucket, key, query));
@@ -73,6 +69,7 @@ export function s3(method, bucket, key, { query, headers = {}, body = null, sign
       const response = {
         status: request.status,
         header: (/** @type {string} */ name) => request.getResponseHeader(name) ?? '',
+        etag: originalEtag(request.getResponseHeader('ETag')),
         headers: () => allHeaders(request),
         text: request.responseText,
         // Ignore responseXML if the body is not XML, because the browser may put a parse error document there.

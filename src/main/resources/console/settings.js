@@ -1,5 +1,5 @@
 /** Reads and writes settings with their ETags, so that a write never replaces a value that the page has not shown. */
-import { admin, send } from './api.js';
+import { admin, originalEtag, send } from './api.js';
 import { putXml } from './metadata.js';
 import { or, s3 } from './s3.js';
 import { ifStill } from './writes.js';
@@ -13,8 +13,7 @@ const CHANGED = 'This was changed by someone else in the meantime, so nothing wa
  */
 export async function conditionally(etag, write, conflict = CHANGED) {
   try {
-    // A proxy that compresses a response makes its ETag weak.
-    return await write(ifStill(etag.replace(/^W\//, '')));
+    return await write(ifStill(etag));
   } catch (/** @type {any} */ failure) {
     throw failure.status === 412 ? new Error(conflict) : failure;
   }
@@ -23,7 +22,7 @@ export async function conditionally(etag, write, conflict = CHANGED) {
 /** Returns a bucket's setting, with empty fields if it is not configured. @param {string} bucket @param {string} subresource */
 export async function readSetting(bucket, subresource) {
   const response = await or(s3('GET', bucket, '', { query: { [subresource]: '' } }), null);
-  return { text: response?.text ?? '', root: response?.xml?.documentElement, etag: response?.header('ETag') ?? '' };
+  return { text: response?.text ?? '', root: response?.xml?.documentElement, etag: response?.etag ?? '' };
 }
 
 /** @param {string} bucket @param {string} subresource @param {string} body empty to remove the setting @param {string} etag */
@@ -32,10 +31,11 @@ export const writeSetting = (bucket, subresource, body, etag) =>
     body.trim() ? putXml(bucket, '', subresource, body, { headers }) : s3('DELETE', bucket, '', { query: { [subresource]: '' }, headers }),
   );
 
-/** @param {string} path relative to /admin/ @returns {Promise<{ value: any, etag: string }>} */
+/** @param {string} path relative to /admin/ @returns {Promise<{ value: any, text: string, etag: string }>} */
 export async function readAdmin(path) {
   const response = await send(`admin/${path}`);
-  return { value: await response.json(), etag: response.headers.get('ETag') ?? '' };
+  const text = await response.text();
+  return { value: JSON.parse(text), text, etag: originalEtag(response.headers.get('ETag')) };
 }
 
 /** @param {string} path @param {Parameters<typeof admin>[1]} request @param {string} etag @param {string} [conflict] */

@@ -169,7 +169,7 @@ class Uploads extends EventTarget {
           const headers = { 'x-amz-checksum-crc32c': sum };
           const send = () => s3('PUT', bucket, key, { query, headers, body, signal, onSent: this.#counter(upload) });
           const response = await withRetry(send, signal);
-          return { number, size: body.size, etag: response.header('ETag'), checksum: sum };
+          return { number, size: body.size, etag: response.etag, checksum: sum };
         }),
       );
       const all = await Promise.all(done).catch((failure) => {
@@ -217,7 +217,7 @@ async function isAlreadyStored(upload) {
   const { file, bucket, key, conflict: accepted } = upload;
   const { signal } = upload.stop;
   const known = await or(s3('HEAD', bucket, key, { headers: { 'x-amz-checksum-mode': 'ENABLED' }, signal }), undefined);
-  const item = { key, etag: known?.header('ETag') ?? '', size: Number(known?.header('Content-Length')) };
+  const item = { key, etag: known?.etag ?? '', size: Number(known?.header('Content-Length')) };
   if (item.size === file.size && file.size <= PART_BYTES && known?.header('x-amz-checksum-crc32c') === (await checksum(file))) {
     return true;
   }

@@ -7,6 +7,7 @@ import { bar, note } from './blocks.js';
 import { confirm, Dialog } from './dialog.js';
 
 /** @typedef {import('../loss.js').Change} Change */
+/** @typedef {import('../objects.js').Version} Version */
 
 /**
  * Says what a deletion destroys, and then deletes exactly that. Resolves with a description, such as "2 objects".
@@ -81,7 +82,7 @@ export class DeleteDialog extends Dialog {
     const outcome = loss && (describe(loss) || (this.ready ? 'This removes only delete markers.' : 'There is nothing to delete.'));
     return html`${this.versioned && !this.version && this.kind !== 'purge' ? this.choice() : nothing}
       <div role="status">${note(outcome ?? `${number(this.found)} found so far…`, loss && destroyed(loss) ? 'warn' : '')}</div>
-      ${this.version?.latest ? html`<p>The previous version becomes the latest one.</p>` : nothing}`;
+      ${this.version && loss?.targets[0].latest ? html`<p>The previous version becomes the latest one.</p>` : nothing}`;
   }
 
   choice() {
@@ -93,12 +94,26 @@ export class DeleteDialog extends Dialog {
     </fieldset>`;
   }
 
+  /** Returns true if a target that was announced as an older version is live now. No condition detects that. @param {Version[]} targets */
+  async hasBecomeLive(targets) {
+    const { bucket, items, version } = this;
+    if (this.kind !== 'purge' && !version) {
+      return false;
+    }
+    const identity = (/** @type {Version} */ { key, id, etag }) => `${id} ${etag} ${key}`;
+    const older = new Set(targets.filter((each) => !each.latest && !each.marker).map(identity));
+    const current = await assess({ bucket, items, version, kind: 'deleteVersions' }, this.signal);
+    return current.targets.some((each) => each.latest && older.has(identity(each)));
+  }
+
   async act() {
     const { targets, protection } = /** @type {import('../loss.js').Loss} */ (this.loss);
     this.tried = 0;
-    if (JSON.stringify(await protectionOf(this.bucket)) !== JSON.stringify(protection)) {
+    const isOutdated = JSON.stringify(await protectionOf(this.bucket)) !== JSON.stringify(protection);
+    if (isOutdated || (await this.hasBecomeLive(targets))) {
       await this.count(this.kind);
-      throw new Error('The bucket’s versioning or history has changed, so nothing was deleted. Check the new result above');
+      const cause = isOutdated ? 'The bucket’s versioning or history has changed' : 'An older version has become the live object';
+      throw new Error(`${cause}, so nothing was deleted. Check the new result above`);
     }
     const remove = (/** @type {typeof targets} */ some) =>
       deleteObjects(this.bucket, some, this.signal, (tried) => Object.assign(this, { tried: this.tried + tried }));

@@ -2,6 +2,7 @@
 import { html, nothing } from 'lit';
 import { date } from '../format.js';
 import { isActive, needsBypass, readLock, setLegalHold, setRetention } from '../lock.js';
+import { CHANGED } from '../writes.js';
 import { badge, errorNote, note } from './blocks.js';
 import { Dialog } from './dialog.js';
 import { oneOf } from './panel.js';
@@ -180,6 +181,10 @@ class LockDialog extends Dialog {
   }
 
   async act() {
+    // S3 has no condition on a retention, and a bypass would also end one that the page has not shown.
+    if (this.retentionChanged && JSON.stringify((await readLock(this.target))?.retention) !== JSON.stringify(this.stored.retention)) {
+      throw new Error(CHANGED);
+    }
     if (this.hold !== undefined && this.hold !== this.stored.hold) {
       await setLegalHold(this.target, this.hold);
       this.stored.hold = this.hold;

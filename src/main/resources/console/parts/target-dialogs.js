@@ -4,7 +4,7 @@ import { admin } from '../api.js';
 import { readAdmin, writeAdmin } from '../settings.js';
 import { KINDS, OPTIONS, targetPath } from '../targets.js';
 import { note, waiting } from './blocks.js';
-import { Dialog } from './dialog.js';
+import { confirm, Dialog } from './dialog.js';
 import { FormDialog } from './form-dialog.js';
 
 /** @typedef {import('../targets.js').Target} Target */
@@ -102,6 +102,14 @@ export async function editTarget(name) {
   const { kind, options, buckets, pairs } = stored;
   const initial = { ...options, ...flagsOf(options), name, kind, buckets: buckets.join(', '), pairs: pairs.join(', ') };
   return new TargetDialog().ask({ heading: `Edit ${name}`, stored, etag, initial });
+}
+
+/** @param {string} name */
+export async function removeTarget(name) {
+  const { etag } = await readAdmin(targetPath(name));
+  const description = 'The address and the credentials of the target are deleted. A target that a bucket uses cannot be removed.';
+  const onAction = () => writeAdmin(targetPath(name), { method: 'DELETE' }, etag);
+  return confirm({ heading: `Remove ${name}?`, description, action: 'Remove', dangerous: true, onAction });
 }
 
 class TestDialog extends Dialog {

@@ -1,12 +1,11 @@
 import { html, nothing } from 'lit';
-import { admin } from '../api.js';
 import { badge, empty } from '../parts/blocks.js';
 import { EventsScreen } from '../parts/events-screen.js';
 import { icon } from '../parts/icon.js';
 import { keyedList } from '../parts/keyed-list.js';
-import { addTarget, editTarget, testTarget } from '../parts/target-dialogs.js';
+import { addTarget, editTarget, removeTarget, testTarget } from '../parts/target-dialogs.js';
 import { link } from '../routes.js';
-import { allTargets, KINDS, OPTIONS, targetPath } from '../targets.js';
+import { allTargets, KINDS, OPTIONS } from '../targets.js';
 
 /** @typedef {import('../targets.js').Target} Target */
 
@@ -47,13 +46,7 @@ class Targets extends EventsScreen {
         </dl>
         <div class="actions">
           ${this.button('Test', () => testTarget(name))} ${kind in KINDS ? this.button('Edit', () => editTarget(name)) : nothing}
-          ${this.confirmButton({
-            heading: `Remove ${name}?`,
-            description: 'The address and the credentials of the target are deleted. A target that a bucket uses cannot be removed.',
-            action: 'Remove',
-            dangerous: true,
-            onAction: () => admin(targetPath(name), { method: 'DELETE' }),
-          })}
+          ${this.button('Remove…', () => removeTarget(name))}
         </div>
       </div>
     </section>`;

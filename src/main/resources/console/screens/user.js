@@ -1,5 +1,5 @@
 import { html, nothing } from 'lit';
-import { admin, me, send } from '../api.js';
+import { admin, me } from '../api.js';
 import { date } from '../format.js';
 import '../parts/access-check.js';
 import { badge, note } from '../parts/blocks.js';
@@ -11,6 +11,7 @@ import '../parts/keys.js';
 import { PolicyDialog } from '../parts/policy-dialog.js';
 import { toast } from '../parts/toast.js';
 import { trustCard } from '../parts/trust.js';
+import { readAdmin, writeAdmin } from '../settings.js';
 import { allGroups, pathOf } from '../users.js';
 
 /** @typedef {import('../users.js').User} User */
@@ -50,8 +51,7 @@ class UserScreen extends Detail {
   /** @param {string} policy */
   async edit(policy) {
     try {
-      const response = await send(`admin/${this.path('policies', policy)}`);
-      const [text, etag] = [await response.text(), response.headers.get('ETag') ?? ''];
+      const { text, etag } = await readAdmin(this.path('policies', policy));
       const hint = 'This policy applies only to this user.';
       await this.savePolicy({ heading: `Inline policy: ${policy}`, policy, text, etag, hint, action: me().viewOnly ? '' : 'Save' });
     } catch (failure) {
@@ -61,15 +61,19 @@ class UserScreen extends Detail {
 
   /** @param {string} policy */
   async removeInline(policy) {
-    const done = await confirm({
-      heading: `Remove the inline policy ${policy}?`,
-      description: 'The policy is stored only with this user, so its document is deleted.',
-      action: 'Remove policy',
-      dangerous: true,
-      onAction: () => admin(this.path('policies', policy), { method: 'DELETE' }),
-    });
-    if (done) {
+    const path = this.path('policies', policy);
+    try {
+      const { etag } = await readAdmin(path);
+      await confirm({
+        heading: `Remove the inline policy ${policy}?`,
+        description: 'The policy is stored only with this user, so its document is deleted.',
+        action: 'Remove policy',
+        dangerous: true,
+        onAction: () => writeAdmin(path, { method: 'DELETE' }, etag),
+      });
       await this.load();
+    } catch (failure) {
+      this.failure = failure;
     }
   }
 

@@ -59,7 +59,8 @@ class PublicAccessTest {
         assertThat(access.level()).isEqualTo(PublicAccess.Level.OTHER);
         assertThat(access.statements()).containsExactly(1);
         assertThat(access.reasons())
-                .containsExactly("Statement 1 of the bucket policy lets anyone read objects from certain IP addresses.");
+                .containsExactly(
+                        "Statement 1 of the bucket policy lets anyone read objects from certain IP addresses.");
         assertThat(verdict(policy.formatted(user), "private", Set.of()).level()).isEqualTo(PublicAccess.Level.PRIVATE);
     }
 
