@@ -61,7 +61,11 @@ final class RecordMapper {
         RecordComponent[] components = classOf(type).getRecordComponents();
         Class<?>[] parameters = new Class<?>[components.length];
         for (int i = 0; i < components.length; i++) {
-            pairs.add(pair(components[i]));
+            try {
+                pairs.add(pair(components[i]));
+            } catch (RuntimeException unsupported) {
+                throw (AssertionError) unmatched(components[i]).initCause(unsupported);
+            }
             parameters[i] = components[i].getType();
         }
         try {

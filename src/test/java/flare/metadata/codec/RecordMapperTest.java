@@ -25,6 +25,8 @@ class RecordMapperTest {
 
     record ListForASingleField(List<NodeId> node) {}
 
+    record Wildcard(List<? extends Record> verified) {}
+
     record Shards(List<Command.ShardLocation> verified) {}
 
     record Failing(int node) {
@@ -47,6 +49,14 @@ class RecordMapperTest {
         assertThatThrownBy(() -> new RecordMapper(type, MarkLostOrder.getDefaultInstance()))
                 .isInstanceOf(AssertionError.class)
                 .hasMessageContainingAll("MarkLostOrder has no field", type.getSimpleName());
+    }
+
+    @Test
+    void doesNotReportAnUnsupportedComponentAsAMalformedEntry() {
+        DropShardOrder message = DropShardOrder.getDefaultInstance();
+        assertThatThrownBy(() -> Field.of("drop_shard", () -> new RecordMapper(Wildcard.class, message).read(message)))
+                .isInstanceOf(AssertionError.class)
+                .hasMessageContainingAll("DropShardOrder has no field", "Wildcard");
     }
 
     @Test
