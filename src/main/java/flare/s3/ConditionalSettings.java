@@ -9,6 +9,7 @@ import flare.model.setting.SettingRef;
 import flare.model.setting.SettingRef.Kind;
 import flare.object.BucketService;
 import flare.s3.route.BucketRoute;
+import flare.s3.wire.S3Errors;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -60,6 +61,8 @@ final class ConditionalSettings {
         if (!route.rule().method().equals("GET")) {
             return preconditions
                     .check(setting.get(), headers)
+                    .exceptionallyCompose(failure ->
+                            requireExisting(bucket).thenCompose(exists -> CompletableFuture.failedStage(failure)))
                     .thenCompose(condition -> handler.apply(bucket.withCondition(condition)));
         }
         return preconditions
@@ -74,6 +77,12 @@ final class ConditionalSettings {
         return Optional.ofNullable(DOCUMENTS.get(subresource))
                 .map(kind -> new SettingRef(Kind.DOCUMENT, name, kind.name()))
                 .or(() -> Optional.ofNullable(OTHERS.get(subresource)).map(kind -> new SettingRef(kind, name)));
+    }
+
+    /** A missing bucket takes precedence over a failed precondition (RFC 9110 section 13.2.1). */
+    private CompletionStage<BucketInfo> requireExisting(BucketRef bucket) {
+        return buckets.find(bucket.name())
+                .thenApply(found -> found.orElseThrow(() -> S3Errors.noSuchBucket(bucket.name())));
     }
 
     /** Replaces the settings that were read for the authorization, because they are older than the ETag. */

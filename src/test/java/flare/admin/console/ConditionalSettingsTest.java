@@ -165,6 +165,14 @@ class ConditionalSettingsTest {
     }
 
     @Test
+    void reportsAMissingBucketInsteadOfAFailedPrecondition() throws IOException {
+        Response response = send("DELETE", "s3/missing?cors", Map.of("If-Match", "\"outdated\""), "");
+
+        assertThat(response.status()).isEqualTo(404);
+        assertThat(response.text()).contains("NoSuchBucket");
+    }
+
+    @Test
     void hidesTheEtagOfATargetFromAViewOnlyAdministrator() throws IOException {
         require("PUT", "admin/users/viewer", "{}");
         require("PUT", "admin/users/viewer/attached-policies/admin", "");
