@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 import { assertReadable, PHONE } from './readable.js';
-import { closed, logIn, ROOT } from './users.js';
+import { closed, logIn, makeBucket, ROOT } from './users.js';
 import { open, visit } from './world.js';
 
 /** @param {string} path @param {unknown} [json] */
@@ -118,3 +118,23 @@ visit(
   },
   PHONE,
 );
+
+visit('names a next step for a user who may list only one folder', async (page) => {
+  const Condition = { StringLike: { 's3:prefix': 'own/*' } };
+  const Statement = [{ Effect: 'Allow', Action: 's3:ListBucket', Resource: 'arn:aws:s3:::folders', Condition }];
+  const put = (/** @type {string} */ path, /** @type {object} */ json) =>
+    closed.callAdmin(path, { method: 'PUT', headers: { 'Content-Type': 'application/json' }, body: JSON.stringify(json) });
+  const key = await (await put('users/prefixed', {})).json();
+  assert.ok((await put('users/prefixed/policies/own', { Version: '2012-10-17', Statement })).ok);
+  await open(page, '', closed);
+  await logIn(page, ROOT);
+  await makeBucket(page, 'folders');
+  await page.context().clearCookies();
+  await page.reload();
+  await logIn(page, { access: key.accessKey, secret: key.secretKey });
+  await page.getByRole('navigation', { name: 'Main' }).waitFor();
+  await open(page, 'browse/folders', closed);
+  assert.match(await page.getByText(/not authorized/).innerText(), /type its path.*ask an administrator/);
+  await open(page, 'bucket/folders', closed);
+  assert.match(await page.getByRole('region', { name: 'CORS' }).getByRole('alert').innerText(), /Ask an administrator/);
+});

@@ -1,6 +1,6 @@
 /** Changes that another client makes while a setting, a policy, a group or a target is open in the console. */
 import assert from 'node:assert/strict';
-import { newBucket, open, openLoaded, server, visit } from './world.js';
+import { holdWrites, newBucket, open, openLoaded, server, visit } from './world.js';
 
 /** @typedef {import('playwright-core').Page | import('playwright-core').Locator} Scope */
 
@@ -34,6 +34,7 @@ visit('keeps a lifecycle rule that another client has added, and the rule that w
   await press(versioning, 'Save');
   await page.getByText('Versioning: saved').waitFor();
   await press(panel, 'Save');
+  await press(page, 'Apply');
   await panel.getByRole('alert').getByText(CONFLICT).waitFor();
   assert.equal(await panel.getByLabel('Key prefix').inputValue(), 'mine/');
   assert.match(String(await server.s3('GET', `${bucket}?lifecycle`)), /theirs/);
@@ -43,6 +44,7 @@ visit('keeps a lifecycle rule that another client has added, and the rule that w
   await press(panel, 'Add rule');
   await panel.getByLabel('Key prefix').last().fill('mine/');
   await press(panel, 'Save');
+  await press(page, 'Apply');
   await page.getByText('Lifecycle rules: saved').waitFor();
   assert.match(String(await server.s3('GET', `${bucket}?lifecycle`)), /theirs.*mine\//);
 });
@@ -174,4 +176,42 @@ visit('removes neither an inline policy nor a target that another client has cha
   await press(dialog, 'Remove');
   await dialog.getByText(CONFLICT).waitFor();
   assert.match(await admin('DELETE', `targets/${name}`), /theirs/);
+});
+
+visit('neither publishes nor deletes another bucket of the same name', async (page) => {
+  const bucket = await newBucket();
+  await openLoaded(page, `bucket/${bucket}`);
+  const panel = page.getByRole('region', { name: 'Permissions' });
+  const recreate = () => server.s3('DELETE', bucket).then(() => server.s3('PUT', bucket));
+  await panel.getByRole('radio', { name: /anyone can read objects/ }).check();
+  await recreate();
+  await press(panel, 'Save');
+  assert.match(await panel.getByRole('alert').or(page.locator('.toast')).innerText(), /deleted or replaced/);
+  await assert.rejects(server.s3('GET', `${bucket}?policy`));
+
+  await press(page, 'Delete the bucket');
+  const dialog = page.getByRole('dialog');
+  await dialog.getByRole('textbox').fill(bucket);
+  await recreate();
+  await press(dialog, 'Delete bucket');
+  await dialog.getByText('deleted or replaced').waitFor();
+  await server.s3('HEAD', bucket);
+});
+
+visit('asks before it shortens the change feed, and disables the panel while it saves', async (page) => {
+  const bucket = await newBucket();
+  await server.s3('PUT', `${bucket}?flare-feed`, '<ChangeFeedConfiguration><Retention>2d</Retention></ChangeFeedConfiguration>');
+  await openLoaded(page, `bucket/${bucket}`);
+  const panel = page.getByRole('region', { name: 'Change feed' });
+  const field = panel.getByRole('textbox');
+  const release = await holdWrites(page);
+  await field.fill('1h');
+  await press(panel, 'Save');
+  const saving = panel.getByRole('button', { name: 'Save', disabled: true });
+  assert.match(await page.getByRole('dialog').or(saving).innerText(), /older than 1h are discarded/);
+  await press(page, 'Continue');
+  await saving.waitFor();
+  assert.equal(await field.isDisabled(), true);
+  release();
+  await page.getByText('Change feed: saved').waitFor();
 });

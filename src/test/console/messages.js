@@ -1,6 +1,7 @@
 /** Tests that errors can be read in full, and that they name the cause and a next step in the console. */
 import assert from 'node:assert/strict';
 import { assertReadable, PHONE } from './readable.js';
+import { dialogSays, read, rowAction, submit, upload } from './store.js';
 import { newBucket, open, openLoaded, server, visit } from './world.js';
 
 const MIB = 1024 * 1024;
@@ -48,11 +49,13 @@ visit('names a metadata name that is not allowed', async (page) => {
   await assertReadable(page.getByRole('dialog').getByRole('alert'), /“my name”.*letters, digits/);
 });
 
-visit('explains CORS rules that are not JSON objects', async (page) => {
+visit('explains invalid CORS rules, and accepts the output of the AWS CLI', async (page) => {
   await openLoaded(page, `bucket/${await newBucket()}`);
   const panel = page.getByRole('region', { name: 'CORS' });
   for (const [rules, expected] of /** @type {const} */ ([
     ['[null]', /JSON array of rules/],
+    ['{"CORSRules": [{"ExposedHeaders": []}]}', /“ExposedHeaders”.*ExposeHeaders/],
+    ['<CORSConfiguration/>', /as JSON, not as XML/],
     ['[{', /not valid JSON/],
   ])) {
     await panel.getByLabel('Rules, as JSON').fill(rules);
@@ -60,4 +63,62 @@ visit('explains CORS rules that are not JSON objects', async (page) => {
     await panel.getByRole('alert').scrollIntoViewIfNeeded();
     await assertReadable(panel.getByRole('alert'), expected);
   }
+});
+
+visit('says how many objects a partial deletion has deleted, and counts the rest again', async (page) => {
+  const bucket = await newBucket();
+  await Promise.all(['a', 'dir/1', 'dir/2'].map((key) => server.s3('PUT', `${bucket}/${key}`, 'old')));
+  await open(page, `browse/${bucket}`);
+  await page.getByLabel('Select dir').waitFor();
+  await page.getByLabel('Select all on this page').check();
+  await page.getByRole('button', { name: 'Delete', exact: true }).click();
+  await dialogSays(page, 'This destroys 3 live objects');
+  await server.s3('PUT', `${bucket}/dir/1`, 'newer');
+  await submit(page, 'Delete 3 objects');
+  await dialogSays(page, '2 objects were deleted. 1 object could not be deleted.');
+  await dialogSays(page, 'This destroys 1 live object (5 B).');
+  assert.equal(await read(`${bucket}/dir/1`), 'newer');
+});
+
+visit(
+  'names the bucket of a pending replacement, and the folder “/”',
+  async (page) => {
+    const bucket = await newBucket();
+    await Promise.all(['a.txt', '/slash'].map((key) => server.s3('PUT', `${bucket}/${key}`, 'old')));
+    await open(page, `browse/${bucket}`);
+    await upload(page, 'a.txt', 'newer');
+    const list = page.getByRole('region', { name: 'Uploads' });
+    await assertReadable(list.getByText(/already exists/), /destroys 1 live object/);
+    assert.deepEqual(
+      [await list.getByText(`${bucket}/a.txt`).count(), await page.getByRole('link', { name: '/', exact: true }).count()],
+      [1, 1],
+    );
+  },
+  PHONE,
+);
+
+visit('says what is uncertain if the user may read neither versions nor tags', async (page) => {
+  const bucket = await newBucket();
+  await server.s3('PUT', `${bucket}/a`, 'x');
+  await page.route(/\?(versioning|versions|tagging)\b/, (route) => route.fulfill({ status: 403 }));
+  await open(page, `object/${bucket}/a`);
+  await page.getByRole('button', { name: 'Edit' }).click();
+  const editing = await page.getByRole('dialog').innerText();
+  assert.match(editing, /ACL is reset/);
+  await submit(page, 'Cancel');
+  await rowAction(page, 'this object', 'Delete');
+  await dialogSays(page, 'This may destroy');
+  assert.match(editing + (await page.getByRole('dialog').innerText()), /If the object has tags, saving fails.*an older version/s);
+});
+
+visit('replaces the flags in the result of a target’s test', async (page) => {
+  const name = await newBucket();
+  const body = JSON.stringify({ kind: 'webhook', options: { url: `${server.objects}/${name}` }, buckets: [name] });
+  assert.ok((await server.callAdmin(`targets/${name}`, { method: 'POST', headers: { 'Content-Type': 'application/json' }, body })).ok);
+  const checks = [{ ok: false, message: 'The certificate is not trusted. Add --ca-file' }];
+  await page.route(`**/targets/${name}/test`, (route) => route.fulfill({ json: { checks } }));
+  await open(page, 'targets');
+  await page.getByRole('region', { name }).getByRole('button', { name: 'Test' }).click();
+  await assertReadable(page.getByRole('dialog').getByText(/not trusted/), /Use the field “Certificate authority”/);
+  await server.callAdmin(`targets/${name}`, { method: 'DELETE' });
 });

@@ -73,3 +73,17 @@ visit('shows a bucket as private while its public policy is ignored', async (pag
   await panel.getByText(/PublicRead.*is ignored/).waitFor();
   assert.equal(await anonymousListing('ignored'), 403);
 });
+
+visit('does not show a bucket as private if an address range needs no credentials', async (page) => {
+  await pastePublicPolicy(page, 'ranged');
+  const Condition = { IpAddress: { 'aws:SourceIp': '127.0.0.0/8' } };
+  const Statement = [{ Effect: 'Allow', Principal: '*', Action: 's3:ListBucket', Resource: 'arn:aws:s3:::ranged', Condition }];
+  await page.getByLabel('Policy, as JSON').fill(JSON.stringify({ Version: '2012-10-17', Statement }));
+  await save(page, 'Bucket policy');
+  const panel = panelOf(page, 'Permissions');
+  await panel.getByText('(PublicRead)').waitFor({ state: 'detached' });
+  assert.equal(await anonymousListing('ranged'), 200);
+  assert.match(await panel.innerText(), /lets anyone list objects from certain IP addresses/);
+  await open(page, 'buckets', closed);
+  await page.getByRole('row', { name: 'ranged' }).getByText('Public', { exact: true }).waitFor();
+});

@@ -1,14 +1,14 @@
 /** Visits every screen and link as users with few permissions, also without a network. It uses the server of users.js. */
 import assert from 'node:assert/strict';
-import { readFileSync } from 'node:fs';
+import { readdirSync } from 'node:fs';
 import { assertReadable } from './readable.js';
 import { closed, logIn } from './users.js';
 import { open, visit } from './world.js';
 
 /** @typedef {import('./world.js').Page} Page */
 
-const APP = readFileSync(new URL('../../main/resources/console/app.js', import.meta.url), 'utf8');
-const SCREENS = [...APP.matchAll(/^ {2}(\w+): \{/gm)].map(([, screen]) => screen);
+const FILES = readdirSync(new URL('../../main/resources/console/screens', import.meta.url));
+const SCREENS = FILES.map((file) => file.replace('.js', '')).filter((screen) => screen !== 'login');
 const API = /\/console\/(admin\/|s3\/|keys|search)/;
 
 /** @param {string} path @param {unknown} [json] */

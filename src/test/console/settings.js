@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { assertFitsAndIsAccessible } from './accessibility.js';
 import { Server } from './server.js';
+import { dialogSays, submit } from './store.js';
 import { newBucket, open, openLoaded, server, visit, visitLong } from './world.js';
 
 visit('creates a bucket using only the keyboard, and restores the focus', async (page) => {
@@ -161,19 +162,20 @@ visit('sets a bucket quota', async (page) => {
   assert.equal(await panel.getByLabel('Size').inputValue(), '1');
 });
 
-visit('edits lifecycle rules, and preserves rules that it cannot display', async (page) => {
+visit('edits lifecycle rules, and shows and preserves rules that it cannot edit', async (page) => {
   const bucket = await newBucket();
   const tagged =
     '<Rule><ID>by tag</ID><Status>Enabled</Status><Filter><Tag><Key>k</Key><Value>v</Value></Tag></Filter><Expiration><Days>5</Days></Expiration></Rule>';
   await server.s3('PUT', `${bucket}?lifecycle`, `<LifecycleConfiguration>${tagged}</LifecycleConfiguration>`);
   await openLoaded(page, `bucket/${bucket}`);
   const panel = page.getByRole('region', { name: 'Lifecycle rules' });
-  await panel.getByText('options that the console cannot display').waitFor();
+  await panel.getByText(/Tag Key\s*k\s*Tag Value\s*v.*Expiration Days\s*5/).waitFor();
   await panel.getByRole('button', { name: 'Add rule' }).click();
   await panel.getByLabel('Key prefix').fill('logs/');
   await panel.getByLabel('Delete objects').fill('');
   await panel.getByLabel('Delete older versions').fill('7');
   await panel.getByRole('button', { name: 'Save' }).click();
+  await submit(page, 'Apply');
   await panel.getByRole('button', { name: 'Save' }).waitFor({ state: 'detached' });
   const kept = String(await server.s3('GET', `${bucket}?lifecycle`));
   assert.match(kept, /<Key>k<.*<Prefix>logs\/<.*<NoncurrentDays>7</);
@@ -207,7 +209,7 @@ visit('asks before it saves a new lifecycle rule for the whole bucket', async (p
   await assert.rejects(server.s3('GET', `${bucket}?lifecycle`), /NoSuchLifecycleConfiguration/);
 
   await save.click();
-  await dialog.getByRole('button', { name: 'Apply to the whole bucket' }).click();
+  await submit(page, 'Apply');
   await save.waitFor({ state: 'detached' });
   assert.match(String(await server.s3('GET', `${bucket}?lifecycle`)), /<Days>30</);
 
@@ -216,11 +218,37 @@ visit('asks before it saves a new lifecycle rule for the whole bucket', async (p
   await panel.getByRole('button', { name: 'Add rule' }).click();
   await panel.getByLabel('Key prefix').last().fill('logs/');
   await save.click();
+  assert.doesNotMatch(await dialog.innerText(), /whole bucket/);
+  await submit(page, 'Apply');
   await save.waitFor({ state: 'detached' });
   await page.reload();
   await panel.getByLabel('Delete objects').first().fill('1');
   await save.click();
   await dialog.getByText('every object older than 1 day.').waitFor();
+});
+
+visit('counts what a lifecycle rule with a prefix deletes, and warns of a space in the prefix', async (page) => {
+  const bucket = await newBucket({ versions: true });
+  for (const key of ['logs/a', 'logs/a', 'logs/b', 'other', 'other']) {
+    await server.s3('PUT', `${bucket}/${key}`, 'x');
+  }
+  await page.clock.setFixedTime(Date.now() + 40 * 86_400_000);
+  await openLoaded(page, `bucket/${bucket}`);
+  const panel = page.getByRole('region', { name: 'Lifecycle rules' });
+  await panel.getByRole('button', { name: 'Add rule' }).click();
+  await panel.getByLabel('Key prefix').fill('logs/');
+  await panel.getByLabel('Delete older versions').fill('7');
+  await panel.getByRole('button', { name: 'Save' }).click();
+  await dialogSays(page, /2 objects can be restored.*destroys 1 older version \(1 B\)\. It can’t be undone/);
+  await submit(page, 'Cancel');
+
+  await panel.getByLabel('Delete objects').fill('50');
+  await panel.getByLabel('Delete older versions').fill('50');
+  await panel.getByRole('button', { name: 'Save' }).click();
+  await dialogSays(page, 'Nothing is that old yet');
+  await submit(page, 'Cancel');
+  await panel.getByLabel('Key prefix').fill('logs/ ');
+  await panel.getByText('begins or ends with a space').waitFor();
 });
 
 visit('sets a default retention, which then prevents deletion', async (page) => {
@@ -239,7 +267,10 @@ visit('sets a default retention, which then prevents deletion', async (page) => 
   await page.getByRole('button', { name: 'Delete', exact: true }).click();
   await page.getByRole('radio', { name: /Delete all versions/ }).check();
   await page.getByRole('button', { name: 'Delete 1 version' }).click();
-  await page.getByRole('alert').getByText('could not be deleted').waitFor();
+  await page
+    .getByRole('alert')
+    .getByText(/could not be deleted.*Object lock card/)
+    .waitFor();
   assert.equal(String(await server.s3('GET', `${bucket}/kept.txt`)), 'x');
 });
 

@@ -85,6 +85,7 @@ visit('gives a new lifecycle rule a readable title', async (page) => {
   await panel.getByRole('button', { name: 'Add rule' }).click();
   await panel.getByLabel('Key prefix').fill('logs/');
   await panel.getByRole('button', { name: 'Save' }).click();
+  await page.getByRole('button', { name: 'Apply' }).click();
   await page.getByText('Lifecycle rules: saved').waitFor();
   assert.equal(await panel.locator('legend').textContent(), 'Rule 1');
 });

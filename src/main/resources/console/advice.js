@@ -1,9 +1,16 @@
 /** Next steps for errors. The server writes its advice for the command line, and the console offers its own controls instead. */
 
-/** The next step for each S3 error code whose message has none. @type {Record<string, string>} */
-export const NEXT_STEPS = {
-  QuotaExceeded: 'Delete objects or older versions, or have an administrator raise the quota in the bucket’s Settings.',
-};
+/** Next steps for errors that name none. The first pattern that matches the code or the message applies. @type {[RegExp, string][]} */
+export const NEXT_STEPS = [
+  [/^QuotaExceeded/, 'Delete objects or older versions, or have an administrator raise the quota in the bucket’s Settings.'],
+  [
+    /not authorized to perform s3:ListBucket$/,
+    'If you have access to one folder, type its path with the pencil icon, or ask an administrator.',
+  ],
+  [/not authorized to perform/, 'Ask an administrator for this permission.'],
+  [/protected by Object Lock/, 'See the Object lock card on the object’s page.'],
+  [/\(code 160\)/, 'Replace the non-breaking spaces with normal ones.'],
+];
 
 /** The console's equivalent of each command or flag. The first entry that matches the start applies. @type {[RegExp, string][]} */
 const CONTROLS = [

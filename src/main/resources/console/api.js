@@ -122,26 +122,40 @@ export async function send(path, { method = 'GET', json, text, headers: more, si
   return response;
 }
 
+/** Returns an empty string if the body is not JSON, such as a proxy's error page. @param {string} body */
+export function jsonError(body) {
+  try {
+    return String(JSON.parse(body).error ?? '');
+  } catch {
+    return '';
+  }
+}
+
 /** @param {Response} response */
 async function toError(response) {
   const retryAfter = Number(response.headers.get('Retry-After')) || 0;
-  const text = await response.text().catch(() => '');
-  let sentence = '';
-  try {
-    sentence = String(JSON.parse(text).error ?? '');
-  } catch {
-    // A proxy may return its own error page instead of JSON.
-  }
+  const sentence = jsonError(await response.text().catch(() => ''));
   return new ServerError(response.status, sentence || `The server returned status ${response.status}.`, { retryAfter });
 }
 
 /**
  * @param {string} path relative to /admin/, with its query
- * @param {{ method?: string, json?: unknown, text?: string, headers?: Record<string, string>, signal?: AbortSignal }} [options]
+ * @param {Parameters<typeof send>[1]} [options]
  */
 export async function admin(path, options) {
   const response = await send(`admin/${path}`, options);
   return response.json().catch((failure) => Promise.reject(options?.signal?.aborted ? failure : new Unreachable(options?.method)));
+}
+
+/** Reads all pages of a list. @param {string} path ends with "?" or "&" @param {string} field @param {AbortSignal} [signal] */
+export async function adminList(path, field, signal) {
+  const all = [];
+  for (let after = ''; after !== null; ) {
+    const page = await admin(`${path}after=${encodeURIComponent(after)}`, { signal });
+    all.push(...page[field]);
+    after = page.next;
+  }
+  return all;
 }
 
 /**

@@ -12,45 +12,29 @@ import { link, parse } from './routes.js';
 import { finishLogin } from './sso.js';
 import { uploads } from './uploads.js';
 
-/** @typedef {{ show: (route: import('./routes.js').Route) => unknown, place: string, module?: string }} Screen */
-
-/** Each screen's module in screens/ has the screen's name, unless `module` is set. @type {Record<string, Screen>} */
-const SCREENS = {
-  overview: { show: () => html`<flare-overview></flare-overview>`, place: 'overview' },
-  buckets: { show: () => html`<flare-buckets></flare-buckets>`, place: 'buckets' },
-  browse: { show: (route) => html`<flare-browse .route=${route}></flare-browse>`, place: 'buckets' },
-  bucket: { show: (route) => html`<flare-bucket .route=${route}></flare-bucket>`, place: 'buckets' },
-  object: { show: (route) => html`<flare-object .route=${route}></flare-object>`, place: 'buckets' },
-  changes: { show: (route) => html`<flare-changes .route=${route}></flare-changes>`, place: 'buckets' },
-  history: { show: (route) => html`<flare-history .route=${route}></flare-history>`, place: 'buckets' },
-  users: { show: () => html`<flare-users></flare-users>`, place: 'users' },
-  user: { show: (route) => html`<flare-user .route=${route}></flare-user>`, place: 'users' },
-  groups: { show: () => html`<flare-groups></flare-groups>`, place: 'users' },
-  group: { show: (route) => html`<flare-group .route=${route}></flare-group>`, place: 'users' },
-  policies: { show: () => html`<flare-policies></flare-policies>`, place: 'users' },
-  policy: { show: (route) => html`<flare-policy .route=${route}></flare-policy>`, place: 'users' },
-  encryption: { show: () => html`<flare-encryption-keys></flare-encryption-keys>`, place: 'users', module: 'encryption-keys' },
-  keys: { show: () => html`<flare-own-keys></flare-own-keys>`, place: 'keys' },
-  notifications: { show: () => html`<flare-notifications></flare-notifications>`, place: 'notifications' },
-  replication: { show: () => html`<flare-replication></flare-replication>`, place: 'notifications' },
-  targets: { show: () => html`<flare-targets></flare-targets>`, place: 'notifications' },
-  audit: { show: () => html`<flare-audit></flare-audit>`, place: 'notifications' },
-  nodes: { show: () => html`<flare-nodes></flare-nodes>`, place: 'nodes' },
-  work: { show: () => html`<flare-work></flare-work>`, place: 'work' },
-  trace: { show: () => html`<flare-trace></flare-trace>`, place: 'trace' },
-};
-
-/** @type {{ name: string, label: string, icon: import('./parts/icon.js').IconName, needs?: "administrator" | "ownKeys" }[]} */
+/**
+ * The navigation. Each entry names a screen, and the other screens that belong to it. The module screens/NAME.js defines flare-NAME.
+ * @type {{ name: string, label: string, icon: import('./parts/icon.js').IconName, needs?: "administrator" | "ownKeys", more?: string[] }[]}
+ */
 const PLACES = [
   { name: 'overview', label: 'Overview', icon: 'overview', needs: 'administrator' },
-  { name: 'buckets', label: 'Buckets', icon: 'bucket' },
-  { name: 'users', label: 'Users', icon: 'users', needs: 'administrator' },
-  { name: 'notifications', label: 'Events', icon: 'send', needs: 'administrator' },
+  { name: 'buckets', label: 'Buckets', icon: 'bucket', more: ['browse', 'bucket', 'object', 'changes', 'history'] },
+  {
+    name: 'users',
+    label: 'Users',
+    icon: 'users',
+    needs: 'administrator',
+    more: ['user', 'groups', 'group', 'policies', 'policy', 'encryption'],
+  },
+  { name: 'notifications', label: 'Events', icon: 'send', needs: 'administrator', more: ['replication', 'targets', 'audit'] },
   { name: 'nodes', label: 'Nodes', icon: 'nodes', needs: 'administrator' },
   { name: 'work', label: 'Jobs', icon: 'work', needs: 'administrator' },
   { name: 'trace', label: 'Trace', icon: 'search', needs: 'administrator' },
   { name: 'keys', label: 'My keys', icon: 'key', needs: 'ownKeys' },
 ];
+
+/** @param {string} screen */
+const placeOf = (screen) => PLACES.find(({ name, more }) => name === screen || more?.includes(screen));
 
 const THEMES = /** @type {const} */ ([
   ['light dark', 'System theme'],
@@ -59,13 +43,11 @@ const THEMES = /** @type {const} */ ([
 ]);
 
 class Console extends Part {
-  static properties = { who: { state: true }, route: { state: true }, failure: { state: true }, other: { state: true } };
+  static properties = Part.reactive('who', 'route', 'other');
 
   /** Undefined while loading, and null if nobody is logged in. @type {import('./api.js').Me | null | undefined} */
   who = undefined;
   route = parse(location.hash);
-  /** @type {unknown} */
-  failure = undefined;
   /** True if a different user has logged in from another tab. */
   other = false;
   /** The reason why the login at a provider failed, if the browser has just returned from one. @type {unknown} */
@@ -121,9 +103,14 @@ class Console extends Part {
   }
 
   get screen() {
-    const wanted = Object.hasOwn(SCREENS, this.route.screen) ? this.route.screen : 'overview';
-    const name = wanted === 'overview' && !me().administrator ? 'buckets' : wanted;
-    return { module: name, ...SCREENS[name] };
+    const wanted = placeOf(this.route.screen) ? this.route.screen : 'overview';
+    return wanted === 'overview' && !me().administrator ? 'buckets' : wanted;
+  }
+
+  /** Returns the screen's element. It is kept while only the rest of the route changes. */
+  content() {
+    const tag = `flare-${this.screen}`;
+    return Object.assign(this.querySelector(`main > ${tag}`) ?? document.createElement(tag), { route: this.route });
   }
 
   async leave() {
@@ -141,14 +128,14 @@ class Console extends Part {
       void import('./screens/login.js');
       return html`<main><flare-login .providerFailure=${this.loginFailure} @done=${this.begin}></flare-login></main>`;
     }
-    void import(`./screens/${this.screen.module}.js`).catch(() => toast('This part of the console could not be loaded. Reload the page.'));
+    void import(`./screens/${this.screen}.js`).catch(() => toast('This part of the console could not be loaded. Reload the page.'));
     return html`<a class="skip" href="#main" @click=${this.skip}>Skip to content</a>
       <header class="side">
         <a class="brand" href="#/"><img src="icon.svg" alt="" />Flare</a>
         <nav class="places" aria-label="Main">${this.places()}</nav>
         <div class="who">${this.account(this.who)}</div>
       </header>
-      <main id="main" tabindex="-1">${this.other ? this.warning() : nothing} ${this.viewOnlyNote()} ${this.screen.show(this.route)}</main>
+      <main id="main" tabindex="-1">${this.other ? this.warning() : nothing} ${this.viewOnlyNote()} ${this.content()}</main>
       <div class="notices"><flare-toasts></flare-toasts><flare-uploads></flare-uploads></div>`;
   }
 
@@ -161,28 +148,27 @@ class Console extends Part {
   places() {
     return PLACES.filter((place) => !place.needs || me()[place.needs]).map(
       (place) =>
-        html`<a href=${link(place.name)} aria-current=${place.name === this.screen.place ? 'page' : nothing}>${icon(place.icon)}${place.label}</a>`,
+        html`<a href=${link(place.name)} aria-current=${place === placeOf(this.screen) ? 'page' : nothing}>${icon(place.icon)}${place.label}</a>`,
     );
   }
 
   /** @param {import('./api.js').Me} who */
   account(who) {
     const name = who.login === 'open' ? 'No authentication' : who.name;
-    /** @returns {import('./parts/menu.js').Choice[]} */
+    /** @returns {import('./parts/menu.js').Choices} */
     const choices = () => [
       ...THEMES.map(([theme, label]) => ({
         label,
         icon: /** @type {import('./parts/icon.js').IconName} */ (theme === currentTheme() ? 'check' : 'settings'),
         onAction: () => setTheme(theme),
       })),
-      ...(who.login === 'open' ? [] : [{ label: 'Log out', icon: /** @type {const} */ ('close'), onAction: () => void this.leave() }]),
+      who.login !== 'open' && { label: 'Log out', icon: 'close', onAction: () => void this.leave() },
     ];
     return menuButton(`${name}: theme and account`, choices, html`${icon('user')}<span>${name}</span>`, 'quiet');
   }
 
   viewOnlyNote() {
-    const isAdministration = PLACES.some((place) => place.name === this.screen.place && place.needs === 'administrator');
-    return isAdministration && me().administrator && me().viewOnly
+    return placeOf(this.screen)?.needs === 'administrator' && me().administrator && me().viewOnly
       ? note(
           'Your access key has a limit or an expiry, so you can only view this page. To make changes, log in with a key that has neither.',
         )

@@ -24,15 +24,13 @@ function startWorker() {
     const pending = waiting.get(id);
     waiting.delete(id);
     if (error) {
-      pending?.reject(new UnreadableFile(error));
+      pending?.reject(new Error(error));
     } else {
       pending?.resolve(checksum);
     }
   };
   return created;
 }
-
-export class UnreadableFile extends Error {}
 
 /**
  * Returns the CRC-32C of the bytes, encoded for the S3 checksum header.

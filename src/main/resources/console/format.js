@@ -69,10 +69,10 @@ export function duration(seconds) {
 }
 
 /** Returns the last segment of a key. A folder keeps its trailing slash. @param {string} key */
-export const lastPart = (key) => key.slice(key.lastIndexOf('/', key.length - 2) + 1);
+export const lastPart = (key) => key.slice(folderOf(key).length);
 
 /** Returns the parent folder of a key, or an empty string at the top level. @param {string} key */
-export const folderOf = (key) => key.slice(0, key.lastIndexOf('/', key.length - 2) + 1);
+export const folderOf = (key) => key.slice(0, key.slice(0, -1).lastIndexOf('/') + 1);
 
 /** Formats an error or a text from the server as sentences. Every error that the user sees passes through it. @param {any} failure */
 export function sentence(failure) {
@@ -80,7 +80,8 @@ export function sentence(failure) {
     .replace(/\b(\d{4,}) bytes\b/g, (_, bytes) => size(Number(bytes)))
     .replace(SERVER_UUID, '$1');
   const whole = description.charAt(0).toUpperCase() + description.slice(1);
-  return [/[.!?…]$/.test(whole) ? whole : `${whole}.`, NEXT_STEPS[failure?.code]].filter(Boolean).join(' ');
+  const step = NEXT_STEPS.find(([pattern]) => pattern.test(`${failure?.code} ${description}`))?.[1];
+  return [/[.!?…]$/.test(whole) ? whole : `${whole}.`, step].filter(Boolean).join(' ');
 }
 
 /** Returns the message of an error. The browser's own messages are written for programmers, and are replaced. @param {unknown} failure */

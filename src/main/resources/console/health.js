@@ -37,7 +37,7 @@ export const WORKERS = /** @type {Record<string, string>} */ ({
 const WORKER_SCREENS = { events: '#/notifications', replication: '#/replication' };
 
 /**
- * @param {any} status the response of /admin/status
+ * @param {any} status the response of /admin/status, with `isHealingPaused` from /admin/repair
  * @returns {Concern[]}
  */
 export function concerns(status) {
@@ -63,6 +63,9 @@ export function concerns(status) {
   }
   for (const description of status.warnings) {
     found.push({ kind: 'warn', title: 'At risk', description });
+  }
+  if (status.isHealingPaused) {
+    found.push({ kind: 'warn', title: 'Healing is paused', description: 'Resume it on the Jobs screen.', href: '#/work' });
   }
   if (status.certificate?.problem || status.certificate?.expired) {
     const description = status.certificate.problem ?? 'Clients cannot connect until the certificate is renewed.';
@@ -132,7 +135,7 @@ export function repair(status) {
   const heal = healWorker(status);
   const left =
     status.rebuild?.secondsLeft || heal?.secondsLeft === null || heal === undefined ? '' : `, about ${duration(heal.secondsLeft)} left`;
-  const healing = healsNothing(heal) ? 'Healing is waiting.' : `Healing is in progress${left}.`;
+  const healing = `Healing is ${status.isHealingPaused ? 'paused' : healsNothing(heal) ? 'waiting' : `in progress${left}`}.`;
   const shards = status.stripes?.missingShards ?? 0;
   if (hasStripes(status)) {
     const missing = shards > 0 ? `, including ${count(shards, 'missing shard')}` : '';

@@ -8,7 +8,7 @@ import { listHistories } from './history.js';
 import { listObjects, listVersions, versioning, versionPages } from './objects.js';
 import { ifAllowed } from './s3.js';
 
-/** @typedef {import('./objects.js').Version} Version */
+/** @import { Version } from './objects.js' */
 
 /**
  * @typedef {object} Change
@@ -17,6 +17,7 @@ import { ifAllowed } from './s3.js';
  * @property {"write" | "delete" | "deleteVersions" | "purge"} kind a purge deletes the versions of deleted objects only
  * @property {Version} [version] the only version to delete
  * @property {(version: Version) => boolean} [keeps] true for a version whose content the write carries over
+ * @property {(version: Version) => boolean} [selects] false to skip a version; it sees each key's versions newest first
  */
 
 /**
@@ -80,7 +81,7 @@ async function tally(change, all, loss, signal, onProgress) {
         return { ...loss, more: true };
       }
       live = each.latest ? !each.marker : live;
-      if ((change.kind === 'purge' && live) || (change.kind === 'delete' && !live)) {
+      if ((change.kind === 'purge' && live) || (change.kind === 'delete' && !live) || change.selects?.(each) === false) {
         continue;
       }
       if (byId || (each.latest && live)) {
@@ -143,7 +144,9 @@ export function describe(loss, subject = 'This') {
     : `It can’t be undone${historySeconds === undefined ? ', unless an administrator has enabled the bucket’s history' : ''}.`;
   return [
     destroyed(loss) && `${subject} ${loss.exact ? 'destroys' : 'may destroy'} ${destroyed(loss)}. ${history}`,
-    destroyed(loss) && !loss.exact && 'You don’t have permission to check whether the bucket keeps versions.',
+    destroyed(loss) &&
+      !loss.exact &&
+      'You don’t have permission to check whether the bucket keeps versions. If it does, an older version may be lost instead.',
     loss.restorable > 0 && `${count(loss.restorable, 'object')} can be restored from the bucket’s versions.`,
     loss.more && 'The selection contains more. Repeat the action for the rest.',
   ]

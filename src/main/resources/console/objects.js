@@ -24,9 +24,9 @@ import { children, s3, text } from './s3.js';
  * @property {string} etag empty for a delete marker
  */
 
-/** @param {AbortSignal} [signal] @returns {Promise<{ name: string, created: string }[]>} */
-export async function listBuckets(signal) {
-  const { xml } = await s3('GET', '', '', { signal });
+/** @param {AbortSignal} [signal] @param {string} [prefix] @returns {Promise<{ name: string, created: string }[]>} */
+export async function listBuckets(signal, prefix) {
+  const { xml } = await s3('GET', '', '', { query: { prefix }, signal });
   return children(children(xml?.documentElement, 'Buckets')[0], 'Bucket').map((bucket) => ({
     name: text(bucket, 'Name'),
     created: text(bucket, 'CreationDate'),

@@ -23,22 +23,11 @@ export const RATES = /** @type {const} */ ([
 
 /** @param {MetricsHistory | null | undefined} known @returns {Rate[]} empty if the server has no metrics history */
 export function rates(known) {
-  if (!known) {
-    return [];
-  }
   return RATES.flatMap(([name, title, shown]) => {
-    const values = known.figures[name] ?? [];
+    const values = known?.figures[name] ?? [];
     const last = values.findLast((value) => value !== null);
-    return values.length === 0
-      ? []
-      : [
-          {
-            title,
-            now: last === undefined || last === null ? 'None' : shown(last),
-            span: duration(values.length * known.stepSeconds),
-            values: downsample(values),
-          },
-        ];
+    const now = last === undefined ? 'None' : shown(last);
+    return known && values.length > 0 ? { title, now, span: duration(values.length * known.stepSeconds), values: downsample(values) } : [];
   });
 }
 

@@ -25,10 +25,11 @@ const ROOTS = { notification: 'NotificationConfiguration', replication: 'Replica
 
 /** One configuration of a bucket. Each change reads it again, because it may have changed since it was displayed. */
 export class RuleDocument {
-  /** @param {string} bucket @param {keyof typeof ROOTS} subresource */
-  constructor(bucket, subresource) {
+  /** @param {string} bucket @param {keyof typeof ROOTS} subresource @param {() => Promise<void>} verify runs before a write */
+  constructor(bucket, subresource, verify) {
     this.bucket = bucket;
     this.subresource = subresource;
+    this.verify = verify;
   }
 
   async list() {
@@ -62,7 +63,8 @@ export class RuleDocument {
   }
 
   /** S3 has no call that deletes notification rules, and rejects an empty list of replication rules. @param {Element} root @param {string} etag */
-  #write(root, etag) {
+  async #write(root, etag) {
+    await this.verify();
     const removes = this.subresource === 'replication' && rulesOf(root).length === 0;
     return writeSetting(this.bucket, this.subresource, removes ? '' : serialize(root), etag);
   }

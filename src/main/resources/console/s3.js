@@ -2,7 +2,7 @@
  * S3 client for the endpoint under s3/. It uses XMLHttpRequest, because that API reports upload progress and parses XML.
  * DOMParser cannot be used, because the page's Trusted Types policy forbids it.
  */
-import { isDots, noticeStatus, originalEtag, ownHeaders, rejectDots, ServerError, Unreachable } from './api.js';
+import { isDots, jsonError, noticeStatus, originalEtag, ownHeaders, rejectDots, ServerError, Unreachable } from './api.js';
 
 /**
  * @typedef {object} S3Request
@@ -114,15 +114,6 @@ function toError(response, request) {
   const code = root ? text(root, 'Code') : '';
   const sentence = (root && text(root, 'Message')) || jsonError(response.text) || defaultMessage(response.status, request.statusText);
   return new ServerError(response.status, sentence, { code, retryAfter: Number(response.header('Retry-After')) || 0 });
-}
-
-/** @param {string} body */
-function jsonError(body) {
-  try {
-    return String(JSON.parse(body).error ?? '');
-  } catch {
-    return '';
-  }
 }
 
 /** @param {number} status @param {string} description */

@@ -1,7 +1,9 @@
 /** Reads and writes settings with their ETags, so that a write never replaces a value that the page has not shown. */
+
 import { admin, originalEtag, send } from './api.js';
 import { putXml } from './metadata.js';
-import { or, s3 } from './s3.js';
+import { listBuckets } from './objects.js';
+import { ifAllowed, or, s3 } from './s3.js';
 import { ifStill } from './writes.js';
 
 const CHANGED = 'This was changed by someone else in the meantime, so nothing was saved. Discard or cancel to see the current state';
@@ -48,4 +50,16 @@ export async function requireBucket(name) {
   if (status === 400 || status === 404) {
     throw new Error(`The bucket “${name}” does not exist`);
   }
+}
+
+/** Returns a check that throws if the name no longer refers to the same bucket. S3 has no condition for that. @param {string} name */
+export function pinBucket(name) {
+  const created = async () => (await ifAllowed(listBuckets(undefined, name)))?.find((each) => each.name === name)?.created;
+  // The bucket is not listed for every user who may change it.
+  const shown = created().catch(() => undefined);
+  return async () => {
+    if ((await shown) && (await shown) !== (await created())) {
+      throw new Error('This bucket was deleted or replaced in the meantime, so nothing was changed. Reload the page');
+    }
+  };
 }

@@ -3,7 +3,7 @@ import { versionPages } from './objects.js';
 import { deleteObjects } from './writes.js';
 
 /** @typedef {{ key: string, markers: string[], hasData: boolean }} Deleted */
-/** @typedef {import('./writes.js').Problem} Problem */
+/** @import { Problem } from './writes.js' */
 
 const NO_DATA = 'It has no older version to restore';
 

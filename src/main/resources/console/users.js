@@ -1,5 +1,5 @@
 /** Lists users, groups and named policies through the admin API. */
-import { admin } from './api.js';
+import { admin, adminList } from './api.js';
 
 /**
  * @typedef {object} Key
@@ -63,17 +63,7 @@ export const describePolicy = (policy) =>
 export const pathOf = (...segments) => segments.map(encodeURIComponent).join('/');
 
 /** @param {AbortSignal} [signal] @returns {Promise<User[]>} */
-export async function allUsers(signal) {
-  const all = [];
-  for (let after = ''; ; ) {
-    const page = await admin(`users?after=${encodeURIComponent(after)}`, { signal });
-    all.push(...page.users);
-    if (page.next === null) {
-      return all;
-    }
-    after = page.next;
-  }
-}
+export const allUsers = (signal) => adminList('users?', 'users', signal);
 
 /** @param {AbortSignal} [signal] @returns {Promise<Group[]>} */
 export const allGroups = async (signal) => (await admin('groups', { signal })).groups;

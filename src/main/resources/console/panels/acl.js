@@ -1,5 +1,4 @@
-import { html } from 'lit';
-import { oneOf, Panel } from '../parts/panel.js';
+import { Panel } from '../parts/panel.js';
 import { children, s3, text } from '../s3.js';
 import { conditionally } from '../settings.js';
 
@@ -7,7 +6,7 @@ const EVERYBODY = 'http://acs.amazonaws.com/groups/global/AllUsers';
 const USERS = 'http://acs.amazonaws.com/groups/global/AuthenticatedUsers';
 
 /** Lets the user select a canned ACL. A custom ACL can only be viewed and edited with an S3 client. @extends {Panel<string>} */
-class Acl extends Panel {
+export class Acl extends Panel {
   subresource = 'acl';
   heading = 'Access control list';
   description = 'The legacy way to grant permissions. ACLs have no effect while object ownership is set to “Bucket owner enforced”.';
@@ -36,8 +35,7 @@ class Acl extends Panel {
     await conditionally(etag, (headers) => s3('PUT', this.bucket, '', { query: { acl: '' }, headers: { ...headers, 'x-amz-acl': value } }));
   }
 
-  /** @param {string} value */
-  form(value) {
+  form() {
     /** @type {[string, string, string][]} */
     const choices = [
       ['private', 'Private: only the owner has access', ''],
@@ -45,17 +43,7 @@ class Acl extends Panel {
       ['public-read', 'Public: anyone can list objects', ''],
       ['public-read-write', 'Public: anyone can list and write objects', 'Anyone can fill your disks.'],
     ];
-    const other = /** @type {[string, string, string]} */ (['other', 'Custom ACL', 'Set by an S3 client.']);
-    return html`<div role="radiogroup" aria-label=${this.heading}>
-      ${oneOf('acl', value, this.stored === 'other' ? [...choices, other] : choices, (chosen) => {
-        this.value = chosen;
-      })}
-    </div>`;
+    return this.radios(this.stored === 'other' ? [...choices, ['other', 'Custom ACL', 'Set by an S3 client.']] : choices);
   }
 }
 customElements.define('flare-panel-acl', Acl);
-
-export const feature = 'acls';
-
-/** @param {string} bucket @param {number} turn */
-export const show = (bucket, turn) => html`<flare-panel-acl .bucket=${bucket} .turn=${turn}></flare-panel-acl>`;

@@ -2,18 +2,20 @@ import { html } from 'lit';
 import { Panel } from '../parts/panel.js';
 import { children, escaped, text } from '../s3.js';
 
-/** Maps the JSON field names of the AWS console to XML element names. */
-const LISTS = /** @type {const} */ ({
+/** Maps the JSON field names of the AWS console to XML element names. @type {Record<string, string>} */
+const LISTS = {
   AllowedOrigins: 'AllowedOrigin',
   AllowedMethods: 'AllowedMethod',
   AllowedHeaders: 'AllowedHeader',
   ExposeHeaders: 'ExposeHeader',
-});
+};
+
+const FIELDS = ['ID', ...Object.keys(LISTS), 'MaxAgeSeconds'];
 
 const EXAMPLE = [{ AllowedOrigins: ['https://www.example.com'], AllowedMethods: ['GET', 'HEAD'], AllowedHeaders: ['*'] }];
 
 /** @extends {Panel<string>} */
-class Cors extends Panel {
+export class Cors extends Panel {
   subresource = 'cors';
   heading = 'CORS';
   description = 'Controls which other websites can access this bucket from a browser.';
@@ -29,7 +31,11 @@ class Cors extends Panel {
     if (value.trim() === '') {
       return '';
     }
-    const rules = JSON.parse(value);
+    if (value.trim().startsWith('<')) {
+      throw new Error('Enter the rules as JSON, not as XML');
+    }
+    const json = JSON.parse(value);
+    const rules = json?.CORSRules ?? json;
     if (!Array.isArray(rules) || rules.some((rule) => rule?.constructor !== Object)) {
       throw new Error('The CORS configuration must be a JSON array of rules, as in the example.');
     }
@@ -38,12 +44,10 @@ class Cors extends Panel {
 
   /** @param {string} value */
   form(value) {
-    const set = (/** @type {string} */ rules) => {
-      this.value = rules;
-    };
+    const insert = () => Object.assign(this, { value: JSON.stringify(EXAMPLE, null, 2) });
     return html`<label class="field"><span>Rules, as JSON</span>
-        <textarea rows=${value ? 10 : 3} spellcheck="false" .value=${value} @input=${(/** @type {any} */ event) => set(event.target.value)}></textarea></label>
-      ${value ? '' : html`<div><button type="button" class="button" @click=${() => set(JSON.stringify(EXAMPLE, null, 2))}>Insert an example</button></div>`}`;
+        <textarea rows=${value ? 10 : 3} .value=${value} @input=${this.setter('value')}></textarea></label>
+      ${value ? '' : html`<div><button type="button" class="button" @click=${insert}>Insert an example</button></div>`}`;
   }
 }
 customElements.define('flare-panel-cors', Cors);
@@ -60,10 +64,13 @@ function ruleOf(rule) {
   };
 }
 
-/** Converts a rule to XML. Unknown fields are kept, so that the server can reject them. @param {Record<string, unknown>} rule */
+/** Converts a rule to XML. The server's error for an unknown field would list the XML names. @param {Record<string, unknown>} rule */
 function xmlOf(rule) {
   const fields = Object.entries(rule).map(([name, value]) => {
-    const one = name in LISTS ? LISTS[/** @type {keyof typeof LISTS} */ (name)] : name;
+    if (!FIELDS.includes(name)) {
+      throw new Error(`The field “${name}” is unknown. Use ${FIELDS.join(', ')}`);
+    }
+    const one = LISTS[name] ?? name;
     return [value]
       .flat()
       .map((each) => `<${one}>${escaped(String(each))}</${one}>`)
@@ -71,8 +78,3 @@ function xmlOf(rule) {
   });
   return `<CORSRule>${fields.join('')}</CORSRule>`;
 }
-
-export const feature = 'cors';
-
-/** @param {string} bucket @param {number} turn */
-export const show = (bucket, turn) => html`<flare-panel-cors .bucket=${bucket} .turn=${turn}></flare-panel-cors>`;

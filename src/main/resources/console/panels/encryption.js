@@ -11,7 +11,7 @@ import { escaped } from '../s3.js';
  */
 
 /** @extends {Panel<Rule>} */
-class Encryption extends Panel {
+export class Encryption extends Panel {
   subresource = 'encryption';
   heading = 'Encryption';
   description = 'Server-side encryption protects objects if a disk is stolen. It is transparent to clients.';
@@ -49,9 +49,7 @@ class Encryption extends Panel {
           ['aws:kms', 'Encrypt with a named key', 'The same, with a key that an administrator can rotate and disable (SSE-KMS).'],
           ['', 'Only if the client requests encryption', 'A server with automatic encryption still encrypts every new object.'],
         ],
-        (algorithm) => {
-          this.value = { ...rule, algorithm };
-        },
+        (algorithm) => this.edit({ algorithm }),
       )}
     </div>
     ${rule.algorithm === 'aws:kms' ? this.keyField(rule) : nothing}`;
@@ -59,18 +57,11 @@ class Encryption extends Panel {
 
   /** @param {Rule} rule */
   keyField(rule) {
-    const edit = (/** @type {any} */ event) => {
-      this.value = { ...rule, key: event.target.value };
-    };
+    const edit = (/** @type {any} */ event) => this.edit({ key: event.target.value });
     return html`<label class="field"><span>Key name</span>
-      <input list="encryption-keys" spellcheck="false" autocapitalize="none" .value=${rule.key} @input=${edit} />
+      <input list="encryption-keys" autocapitalize="none" .value=${rule.key} @input=${edit} />
       <small>Leave it empty for the default key.</small></label>
       <datalist id="encryption-keys">${this.keys.map((key) => html`<option value=${key.name}></option>`)}</datalist>`;
   }
 }
 customElements.define('flare-panel-encryption', Encryption);
-
-export const feature = 'encryption';
-
-/** @param {string} bucket @param {number} turn */
-export const show = (bucket, turn) => html`<flare-panel-encryption .bucket=${bucket} .turn=${turn}></flare-panel-encryption>`;

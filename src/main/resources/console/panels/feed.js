@@ -5,11 +5,13 @@ import { Panel } from '../parts/panel.js';
 import { link } from '../routes.js';
 import { escaped, text } from '../s3.js';
 
-export const feature = 'flare-feed';
+/** Returns NaN for an unknown form, which the server may still accept. @param {string} period */
+const seconds = (period) =>
+  Number.parseInt(period, 10) * ({ s: 1, m: 60, h: 3600, d: 86_400 }[period.replace(/^\d+ ?|(ay|our)s?$/g, '')] ?? NaN);
 
 /** Edits the retention of the change feed, which is empty while the feed is off. @extends {Panel<string>} */
-class Feed extends Panel {
-  subresource = feature;
+export class Feed extends Panel {
+  subresource = 'flare-feed';
   heading = 'Change feed';
   description = 'Keeps a list of all changes, which applications can follow and resume without missing any.';
 
@@ -20,9 +22,12 @@ class Feed extends Panel {
 
   /** @param {string} value */
   async confirmSave(value) {
-    const description = 'The retained changes are discarded, and applications that follow the feed get an error.';
+    const [heading, action, lost] = value
+      ? ['Shorten the change feed?', 'Continue', `Changes older than ${value}`]
+      : ['Turn off the change feed?', 'Turn off', 'The retained changes'];
+    const description = `${lost} are discarded, and applications that have not read them get an error.`;
     return (
-      value !== '' || (await confirm({ heading: 'Turn off the change feed?', description, action: 'Turn off', dangerous: true })) === true
+      !this.stored || seconds(value) >= seconds(this.stored) || (await confirm({ heading, description, action, dangerous: true })) === true
     );
   }
 
@@ -33,13 +38,10 @@ class Feed extends Panel {
 
   /** @param {string} value */
   form(value) {
-    const change = (/** @type {any} */ event) => {
-      this.value = event.target.value;
-    };
     const setting =
       me().administrator && !me().viewOnly
         ? html`<label class="field"><span>Keep changes for</span>
-            <input spellcheck="false" placeholder="Off" .value=${value} @input=${change} />
+            <input placeholder="Off" .value=${value} @input=${this.setter('value')} />
             <small>Such as 24h or 7d, and at most 365d. Leave empty to turn the feed off</small>
           </label>`
         : html`<p>${value ? `Changes are kept for ${value}.` : 'The feed is off. An administrator can turn it on.'}</p>`;
@@ -47,6 +49,3 @@ class Feed extends Panel {
   }
 }
 customElements.define('flare-panel-feed', Feed);
-
-/** @param {string} bucket @param {number} turn */
-export const show = (bucket, turn) => html`<flare-panel-feed .bucket=${bucket} .turn=${turn}></flare-panel-feed>`;

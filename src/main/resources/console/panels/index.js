@@ -1,42 +1,37 @@
-/** The bucket settings panels, in display order. To add a panel, create its module and list it here. */
-import * as acl from './acl.js';
-import * as cors from './cors.js';
-import * as encryption from './encryption.js';
-import * as feed from './feed.js';
-import * as lifecycle from './lifecycle.js';
-import * as lock from './lock.js';
-import * as notifications from './notifications.js';
-import * as ownership from './ownership.js';
-import * as permissions from './permissions.js';
-import * as policy from './policy.js';
-import * as publicAccess from './public-access.js';
-import * as quota from './quota.js';
-import * as replication from './replication.js';
-import * as tags from './tags.js';
-import * as versions from './versions.js';
+import { has, me } from '../api.js';
+import { RulesPanel } from '../parts/rules-panel.js';
+import { Acl } from './acl.js';
+import { Cors } from './cors.js';
+import { Encryption } from './encryption.js';
+import { Feed } from './feed.js';
+import { Lifecycle } from './lifecycle.js';
+import { LockPanel } from './lock.js';
+import { NOTIFICATIONS } from './notifications.js';
+import { Ownership } from './ownership.js';
+import { PermissionsPanel } from './permissions.js';
+import { Policy } from './policy.js';
+import { PublicAccess } from './public-access.js';
+import { QuotaPanel } from './quota.js';
+import { REPLICATION } from './replication.js';
+import { Tags } from './tags.js';
+import { Versions } from './versions.js';
 
-/**
- * @typedef {object} PanelFile
- * @property {string} [feature] the panel is hidden unless /console/me lists this feature
- * @property {boolean} [administrators] true if only administrators see the panel
- * @property {(bucket: string, turn: number) => unknown} show
- */
-
-/** @type {PanelFile[]} */
-export const PANELS = [
-  versions,
-  lifecycle,
-  lock,
-  encryption,
-  quota,
-  permissions,
-  publicAccess,
-  notifications,
-  replication,
-  feed,
-  tags,
-  cors,
-  policy,
-  ownership,
-  acl,
-];
+/** Creates the panels for the bucket settings that this server supports, in display order. */
+export const createPanels = () =>
+  [
+    has('versions') && new Versions(),
+    has('lifecycle') && new Lifecycle(),
+    has('lock') && new LockPanel(),
+    has('encryption') && new Encryption(),
+    me().administrator && !me().viewOnly && new QuotaPanel(),
+    has('policies') && new PermissionsPanel(),
+    has('public-access') && new PublicAccess(),
+    has('notifications') && new RulesPanel(NOTIFICATIONS),
+    has('replication') && new RulesPanel(REPLICATION),
+    has('flare-feed') && new Feed(),
+    has('tags') && new Tags(),
+    has('cors') && new Cors(),
+    has('policies') && new Policy(),
+    has('ownership') && new Ownership(),
+    has('acls') && new Acl(),
+  ].filter((panel) => panel !== false);

@@ -1,6 +1,8 @@
 import { html } from 'lit';
 import { count } from '../format.js';
-import { confirm } from '../parts/dialog.js';
+import { assess, describe } from '../loss.js';
+import { note } from '../parts/blocks.js';
+import { Dialog } from '../parts/dialog.js';
 import { Panel } from '../parts/panel.js';
 import { children, escaped, text } from '../s3.js';
 
@@ -12,6 +14,7 @@ import { children, escaped, text } from '../s3.js';
  * @property {number} versions days until noncurrent versions expire
  * @property {number} uploads days until incomplete multipart uploads are aborted
  * @property {string} [other] the original XML, if the form cannot represent the rule
+ * @property {string[][]} [settings] the names and values in that XML
  */
 
 /** The age fields of a rule, with their labels. @type {[field: 'objects' | 'versions' | 'uploads', label: string][]} */
@@ -21,11 +24,15 @@ const AGES = [
   ['uploads', 'Abort incomplete uploads after'],
 ];
 
+/** @import { Change } from '../loss.js' */
+
+const DAY_MILLIS = 86_400_000;
+
 /** The id that the server gives to a rule without one. */
 const GENERATED_ID = /^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/;
 
 /** @extends {Panel<Rule[]>} */
-class Lifecycle extends Panel {
+export class Lifecycle extends Panel {
   subresource = 'lifecycle';
   heading = 'Lifecycle rules';
   description =
@@ -36,20 +43,11 @@ class Lifecycle extends Panel {
     return children(root, 'Rule').map(ruleOf);
   }
 
-  /** Asks for confirmation if a new or changed rule has no prefix and so affects the whole bucket. @param {Rule[]} value */
+  /** Asks for confirmation of the new and changed rules. @param {Rule[]} value */
   async confirmSave(value) {
     const stored = new Set(this.stored?.map(xmlOf));
-    const effects = value.filter((rule) => rule.prefix === '' && !stored.has(xmlOf(rule))).flatMap(effectsOf);
-    if (effects.length === 0) {
-      return true;
-    }
-    const confirmed = await confirm({
-      heading: 'Apply to the whole bucket?',
-      description: `A rule without a prefix covers all of ${this.bucket}. It will delete ${new Intl.ListFormat('en').format(effects)}. This includes existing data and starts within minutes.`,
-      action: 'Apply to the whole bucket',
-      dangerous: true,
-    });
-    return confirmed === true;
+    const rules = value.filter((rule) => !stored.has(xmlOf(rule)) && effectsOf(rule).length > 0);
+    return rules.length === 0 || (await new ApplyDialog().ask({ bucket: this.bucket, rules })) === true;
   }
 
   /** @param {Rule[]} value */
@@ -75,7 +73,12 @@ class Lifecycle extends Panel {
       this.value = all.map((each, other) => (other === place ? { ...each, ...more } : each));
     };
     return html`<fieldset class="stack"><legend>${rule.id.replace(GENERATED_ID, '') || `Rule ${place + 1}`}</legend>
-      ${rule.other ? html`<p>This rule uses options that the console cannot display. It is saved unchanged.</p>` : this.ages(rule, change)}
+      ${
+        rule.other
+          ? html`<dl class="facts">${rule.settings?.map(([name, value]) => html`<dt>${name}</dt><dd>${value}</dd>`)}</dl>
+        <p class="hint">Use an S3 client to edit this rule.</p>`
+          : this.ages(rule, change)
+      }
       <div><button type="button" class="button" aria-label=${`Remove rule ${place + 1}`} @click=${remove}>Remove</button></div>
     </fieldset>`;
   }
@@ -83,9 +86,10 @@ class Lifecycle extends Panel {
   /** @param {Rule} rule @param {(more: Partial<Rule>) => void} change */
   ages(rule, change) {
     return html`<label class="field"><span>Key prefix</span>
-        <input type="text" spellcheck="false" .value=${rule.prefix} @input=${(/** @type {any} */ event) => change({ prefix: event.target.value })} />
+        <input type="text" .value=${rule.prefix} @input=${(/** @type {any} */ event) => change({ prefix: event.target.value })} />
         <small>Leave empty for all objects</small>
       </label>
+      ${rule.prefix === rule.prefix.trim() ? '' : note('The prefix begins or ends with a space, and matches only keys with that space.', 'warn')}
       <div class="fields">
         ${AGES.map(
           ([field, label]) => html`<label class="field"><span>${label}</span>
@@ -98,6 +102,62 @@ class Lifecycle extends Panel {
   }
 }
 customElements.define('flare-panel-lifecycle', Lifecycle);
+
+/** Says what rules delete. Saving does not wait for the count, which can take long. @extends {Dialog<boolean>} */
+class ApplyDialog extends Dialog {
+  static properties = Dialog.reactive('losses');
+
+  heading = 'Apply the lifecycle rules?';
+  action = 'Apply';
+  dangerous = true;
+  bucket = '';
+  /** @type {Rule[]} */
+  rules = [];
+  /** @type {string[]} */
+  losses = [];
+
+  connectedCallback() {
+    super.connectedCallback();
+    void this.prepare(async (signal) => ({ losses: await Promise.all(this.rules.map((rule) => lossOf(this.bucket, rule, signal))) }));
+  }
+
+  content() {
+    return this.rules.map(
+      (rule, place) => html`<p>In ${rule.prefix ? html`“<span class="key">${rule.prefix}</span>”` : 'the whole bucket'}, this deletes
+        ${new Intl.ListFormat('en').format(effectsOf(rule))}. It starts within minutes.</p>
+        <div role="status">${this.failure ? '' : note(this.losses[place] ?? 'Counting…', 'warn')}</div>`,
+    );
+  }
+
+  async act() {
+    return true;
+  }
+}
+customElements.define('flare-apply-lifecycle', ApplyDialog);
+
+/** Describes the existing data that has reached the rule's ages. @param {string} bucket @param {Rule} rule @param {AbortSignal} signal */
+async function lossOf(bucket, { prefix, objects, versions }, signal) {
+  const isOlder = (/** @type {string} */ time, /** @type {number} */ days) => Date.now() - Date.parse(time) > days * DAY_MILLIS;
+  /** @param {Change["kind"]} kind @param {Change["selects"]} selects */
+  const losses = async (kind, selects) =>
+    describe(await assess({ bucket, items: [{ key: prefix, folder: true }], kind, selects }, signal), 'For now, this');
+  // An object's age is that of its latest version. An older version's age starts when the next version was written.
+  let since = '';
+  const found = [
+    objects &&
+      (await losses('delete', ({ latest, modified }) => {
+        since = latest ? modified : since;
+        return isOlder(since, objects);
+      })),
+    versions &&
+      (await losses('deleteVersions', ({ latest, modified }) => {
+        const isDue = !latest && isOlder(since, versions);
+        since = modified;
+        return isDue;
+      })),
+  ];
+  return found.filter(Boolean).join(' ') || (objects || versions ? 'Nothing is that old yet.' : 'Their parts can’t be restored.');
+}
 
 /** Describes what a rule deletes. @param {Rule} rule */
 function effectsOf({ objects, versions, uploads }) {
@@ -124,9 +184,12 @@ function ruleOf(rule) {
     (element) => element.children.length === 0 && element.textContent !== '',
   );
   const actual = leaves.map((element) => `${element.localName}=${element.textContent}`);
+  const settings = leaves
+    .filter((leaf) => leaf.localName !== 'ID')
+    .map((leaf) => [`${leaf.parentElement?.localName} ${leaf.localName}`.replace(/^(Rule|And) /, ''), leaf.textContent]);
   return actual.sort().join('\n') === leavesOf(shown).sort().join('\n')
     ? shown
-    : { ...shown, other: new XMLSerializer().serializeToString(rule) };
+    : { ...shown, settings, other: new XMLSerializer().serializeToString(rule) };
 }
 
 /** Returns the leaf elements that {@link xmlOf} writes for the rule. @param {Rule} rule */
@@ -157,8 +220,3 @@ function xmlOf({ id, prefix, objects, versions, uploads, other }) {
   ];
   return `<Rule><ID>${escaped(id)}</ID><Filter><Prefix>${escaped(prefix)}</Prefix></Filter><Status>Enabled</Status>${actions.join('')}</Rule>`;
 }
-
-export const feature = 'lifecycle';
-
-/** @param {string} bucket @param {number} turn */
-export const show = (bucket, turn) => html`<flare-panel-lifecycle .bucket=${bucket} .turn=${turn}></flare-panel-lifecycle>`;

@@ -12,7 +12,7 @@ import { children, text } from '../s3.js';
  */
 
 /** @extends {Panel<Lock>} */
-class LockPanel extends Panel {
+export class LockPanel extends Panel {
   subresource = 'object-lock';
   heading = 'Object lock';
   description = 'Prevents accidental or malicious deletion of versions until their retention period ends.';
@@ -38,11 +38,8 @@ class LockPanel extends Panel {
 
   /** @param {Lock} value */
   form(value) {
-    const change = (/** @type {Partial<Lock>} */ more) => {
-      this.value = { ...value, ...more };
-    };
     if (!value.on) {
-      return html`<div><button type="button" class="button" @click=${() => change({ on: true })}>Enable object lock</button></div>`;
+      return html`<div><button type="button" class="button" @click=${() => this.edit({ on: true })}>Enable object lock</button></div>`;
     }
     return html`${this.stored?.on ? nothing : note('Object lock cannot be disabled later. It requires versioning.', 'warn')}
       <fieldset><legend>Default retention of new objects</legend>
@@ -58,19 +55,19 @@ class LockPanel extends Panel {
               'Nobody can end the retention period early, not even the root user. The space stays in use until then.',
             ],
           ],
-          (mode) => change({ mode: /** @type {Lock["mode"]} */ (mode) }),
+          (mode) => this.edit({ mode: /** @type {Lock["mode"]} */ (mode) }),
         )}
       </fieldset>
-      ${value.mode ? this.time(value, change) : nothing}`;
+      ${value.mode ? this.time(value) : nothing}`;
   }
 
-  /** @param {Lock} value @param {(more: Partial<Lock>) => void} change */
-  time(value, change) {
+  /** @param {Lock} value */
+  time(value) {
     return html`<div class="pair">
       <input type="number" min="1" required aria-label="Retention period" .value=${String(value.amount)} @input=${(
         /** @type {any} */ event,
-      ) => change({ amount: Number(event.target.value) })} />
-      <select aria-label="Unit" @change=${(/** @type {any} */ event) => change({ unit: event.target.value })}>
+      ) => this.edit({ amount: Number(event.target.value) })} />
+      <select aria-label="Unit" @change=${(/** @type {any} */ event) => this.edit({ unit: event.target.value })}>
         <option value="Days" ?selected=${value.unit === 'Days'}>days</option>
         <option value="Years" ?selected=${value.unit === 'Years'}>years</option>
       </select>
@@ -78,8 +75,3 @@ class LockPanel extends Panel {
   }
 }
 customElements.define('flare-panel-lock', LockPanel);
-
-export const feature = 'lock';
-
-/** @param {string} bucket @param {number} turn */
-export const show = (bucket, turn) => html`<flare-panel-lock .bucket=${bucket} .turn=${turn}></flare-panel-lock>`;

@@ -1,5 +1,4 @@
 import { html } from 'lit';
-import { rulesPanel } from '../parts/rules-panel.js';
 import { append, descendants, ensure } from '../rules.js';
 import { children, text } from '../s3.js';
 
@@ -32,7 +31,7 @@ const describeArn = (arn) => `${targetNameOf(arn)} (${arn.startsWith('arn:minio:
 const findFilter = (rule, name) => descendants(rule, 'FilterRule').find((filter) => text(filter, 'Name') === name);
 
 /** @type {import('../parts/rules-panel.js').RuleKind} */
-const NOTIFICATIONS = {
+export const NOTIFICATIONS = {
   subresource: 'notification',
   removalNote: 'Events that are already waiting are still sent.',
   heading: 'Notifications',
@@ -90,8 +89,3 @@ const NOTIFICATIONS = {
     }
   },
 };
-
-export const feature = 'notifications';
-
-/** @param {string} bucket */
-export const show = (bucket) => rulesPanel(NOTIFICATIONS, bucket);

@@ -1,9 +1,8 @@
-import { html } from 'lit';
-import { oneOf, Panel } from '../parts/panel.js';
+import { Panel } from '../parts/panel.js';
 import { children, text } from '../s3.js';
 
 /** @extends {Panel<string>} */
-class Ownership extends Panel {
+export class Ownership extends Panel {
   subresource = 'ownershipControls';
   heading = 'Object ownership';
   description = 'Determines who owns new objects when several users write to this bucket.';
@@ -18,31 +17,12 @@ class Ownership extends Panel {
     return `<OwnershipControls><Rule><ObjectOwnership>${value}</ObjectOwnership></Rule></OwnershipControls>`;
   }
 
-  /** @param {string} value */
-  form(value) {
-    return html`<div role="radiogroup" aria-label=${this.heading}>
-      ${oneOf(
-        'ownership',
-        value,
-        [
-          ['BucketOwnerEnforced', 'Bucket owner enforced', 'ACLs are disabled, and only policies grant access. Recommended.'],
-          [
-            'BucketOwnerPreferred',
-            'Bucket owner preferred',
-            'The bucket owner owns an object if the writer grants full control. ACLs apply.',
-          ],
-          ['ObjectWriter', 'Object writer', 'The user who writes an object owns it. ACLs apply.'],
-        ],
-        (chosen) => {
-          this.value = chosen;
-        },
-      )}
-    </div>`;
+  form() {
+    return this.radios([
+      ['BucketOwnerEnforced', 'Bucket owner enforced', 'ACLs are disabled, and only policies grant access. Recommended.'],
+      ['BucketOwnerPreferred', 'Bucket owner preferred', 'The bucket owner owns an object if the writer grants full control. ACLs apply.'],
+      ['ObjectWriter', 'Object writer', 'The user who writes an object owns it. ACLs apply.'],
+    ]);
   }
 }
 customElements.define('flare-panel-ownership', Ownership);
-
-export const feature = 'ownership';
-
-/** @param {string} bucket @param {number} turn */
-export const show = (bucket, turn) => html`<flare-panel-ownership .bucket=${bucket} .turn=${turn}></flare-panel-ownership>`;

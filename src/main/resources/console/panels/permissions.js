@@ -27,10 +27,10 @@ const replaced = ({ everybody, policy, verdict }) =>
   everybody === verdict.level ? [] : verdict.statements.map((position) => policy.Statement[position - 1]);
 
 /** Edits common bucket permissions. Other statements in the policy are preserved. @extends {Panel<Permissions>} */
-class PermissionsPanel extends Panel {
+export class PermissionsPanel extends Panel {
   subresource = 'policy';
   heading = 'Permissions';
-  description = 'The owner always has access, as do users whose own policies allow it. You can grant further access here.';
+  description = 'Users have access if their own policies allow it. You can grant further access here.';
   /** @type {string[]} */
   users = [];
 
@@ -76,25 +76,19 @@ class PermissionsPanel extends Panel {
     const { level, reasons, notes } = value.verdict;
     return html`${me().login === 'open' ? note('This server requires no credentials, so anyone who can reach it has full access.', 'warn') : nothing}
       <div role="radiogroup" aria-label="Anonymous access">
-        ${oneOf('everybody', value.everybody, level === 'OTHER' ? LEVELS : LEVELS.slice(0, -1), (everybody) => {
-          this.value = { ...value, everybody };
-        })}
+        ${oneOf('everybody', value.everybody, level === 'OTHER' ? LEVELS : LEVELS.slice(0, -1), (everybody) => this.edit({ everybody }))}
       </div>
       ${reasons.length > 0 ? note(`This bucket is public. ${reasons.join(' ')}`, 'warn') : nothing}
       ${notes.map((each) => html`<p class="hint">${each}</p>`)}
       ${value.users.map((_, at) => this.user(value, at))}
-      <div><button type="button" class="button" @click=${() => {
-        this.value = { ...value, users: [...value.users, { user: '', level: /** @type {const} */ ('read') }] };
-      }}>${icon('plus')}Add user</button></div>`;
+      <div><button type="button" class="button" @click=${() => this.edit({ users: [...value.users, { user: '', level: 'read' }] })}>${icon('plus')}Add user</button></div>`;
   }
 
   /** @param {Permissions} value @param {number} at */
   user(value, at) {
     const { user, level } = value.users[at];
     /** @param {{ user?: string, level?: import('../policies.js').Level }} more */
-    const change = (more) => {
-      this.value = { ...value, users: value.users.map((each, index) => (index === at ? { ...each, ...more } : each)) };
-    };
+    const change = (more) => this.edit({ users: value.users.map((each, index) => (index === at ? { ...each, ...more } : each)) });
     return html`<div class="pair">
       <input aria-label="User ${at + 1}" placeholder="User name" list="users-${this.bucket}" .value=${user} @input=${(
         /** @type {any} */ event,
@@ -103,16 +97,9 @@ class PermissionsPanel extends Panel {
         <option value="read" ?selected=${level === 'read'}>Read</option>
         <option value="write" ?selected=${level === 'write'}>Read and write</option>
       </select>
-      <button type="button" class="button quiet only" aria-label="Remove user ${at + 1}" @click=${() => {
-        this.value = { ...value, users: value.users.filter((__, index) => index !== at) };
-      }}>${icon('close')}</button>
+      <button type="button" class="button quiet only" aria-label="Remove user ${at + 1}" @click=${() => this.edit({ users: value.users.filter((__, index) => index !== at) })}>${icon('close')}</button>
       <datalist id="users-${this.bucket}">${this.users.map((name) => html`<option value=${name}></option>`)}</datalist>
     </div>`;
   }
 }
 customElements.define('flare-panel-permissions', PermissionsPanel);
-
-export const feature = 'policies';
-
-/** @param {string} bucket @param {number} turn */
-export const show = (bucket, turn) => html`<flare-panel-permissions .bucket=${bucket} .turn=${turn}></flare-panel-permissions>`;

@@ -10,7 +10,7 @@ const SWITCHES = /** @type {const} */ ([
 ]);
 
 /** @extends {Panel<Record<string, boolean>>} */
-class PublicAccess extends Panel {
+export class PublicAccess extends Panel {
   subresource = 'publicAccessBlock';
   heading = 'Block public access';
   description = 'Prevents this bucket from being made public by mistake.';
@@ -31,17 +31,10 @@ class PublicAccess extends Panel {
     return html`<div>
       ${SWITCHES.map(
         ([name, label]) => html`<label class="choice">
-          <input type="checkbox" .checked=${value[name]} @change=${(/** @type {any} */ event) => {
-            this.value = { ...value, [name]: event.target.checked };
-          }} />${label}
+          <input type="checkbox" .checked=${value[name]} @change=${(/** @type {any} */ event) => this.edit({ [name]: event.target.checked })} />${label}
         </label>`,
       )}
     </div>`;
   }
 }
 customElements.define('flare-panel-public-access', PublicAccess);
-
-export const feature = 'public-access';
-
-/** @param {string} bucket @param {number} turn */
-export const show = (bucket, turn) => html`<flare-panel-public-access .bucket=${bucket} .turn=${turn}></flare-panel-public-access>`;

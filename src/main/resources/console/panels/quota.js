@@ -19,7 +19,7 @@ function inUnit(bytes) {
 }
 
 /** @extends {Panel<Quota>} */
-class QuotaPanel extends Panel {
+export class QuotaPanel extends Panel {
   heading = 'Quota';
   description = 'Writes that would exceed the quota are rejected. Deletes are always allowed.';
   holds = '';
@@ -43,17 +43,14 @@ class QuotaPanel extends Panel {
 
   /** @param {Quota} value */
   form(value) {
-    const change = (/** @type {Partial<Quota>} */ more) => {
-      this.value = { ...value, ...more };
-    };
     const number = (/** @type {any} */ event) => Number(event.target.value) || 0;
     return html`<p>Current usage: ${this.holds}.</p>
       <div class="fields">
         <label class="field"><span>Maximum size</span>
           <span class="pair">
             <input type="number" min="0" step="any" aria-label="Size" .value=${String(value.amount || '')}
-              @input=${(/** @type {Event} */ event) => change({ amount: number(event) })} />
-            <select aria-label="Unit" @change=${(/** @type {any} */ event) => change({ unit: event.target.value })}>
+              @input=${(/** @type {Event} */ event) => this.edit({ amount: number(event) })} />
+            <select aria-label="Unit" @change=${(/** @type {any} */ event) => this.edit({ unit: event.target.value })}>
               ${Object.keys(UNITS).map((unit) => html`<option value=${unit} ?selected=${unit === value.unit}>${unit}</option>`)}
             </select>
           </span>
@@ -61,16 +58,10 @@ class QuotaPanel extends Panel {
         </label>
         <label class="field"><span>Maximum number of objects</span>
           <input type="number" min="0" aria-label="Objects" .value=${String(value.objects || '')}
-            @input=${(/** @type {Event} */ event) => change({ objects: number(event) })} />
+            @input=${(/** @type {Event} */ event) => this.edit({ objects: number(event) })} />
           <small>Includes older versions. Leave empty for no limit</small>
         </label>
       </div>`;
   }
 }
 customElements.define('flare-panel-quota', QuotaPanel);
-
-/** Only administrators can see bucket usage and set quotas. */
-export const administrators = true;
-
-/** @param {string} bucket @param {number} turn */
-export const show = (bucket, turn) => html`<flare-panel-quota .bucket=${bucket} .turn=${turn}></flare-panel-quota>`;

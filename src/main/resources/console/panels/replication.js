@@ -1,5 +1,4 @@
 import { html } from 'lit';
-import { rulesPanel } from '../parts/rules-panel.js';
 import { append, descendants, ensure } from '../rules.js';
 import { children, text } from '../s3.js';
 
@@ -52,7 +51,7 @@ function setPrefix(rule, prefix) {
 }
 
 /** @type {import('../parts/rules-panel.js').RuleKind} */
-const REPLICATION = {
+export const REPLICATION = {
   subresource: 'replication',
   removalNote: 'Unsent changes that match only this rule are not replicated.',
   heading: 'Replication',
@@ -111,8 +110,3 @@ const REPLICATION = {
     }
   },
 };
-
-export const feature = 'replication';
-
-/** @param {string} bucket */
-export const show = (bucket) => rulesPanel(REPLICATION, bucket);

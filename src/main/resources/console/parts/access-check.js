@@ -24,14 +24,12 @@ const COMMON_ACTIONS = [
 
 /** Asks the server whether a user may perform an action, and shows the statement that decides it. */
 class AccessCheck extends Part {
-  static properties = { user: { attribute: false }, answer: { state: true }, failure: { state: true } };
+  static properties = Part.reactive('user', 'answer');
 
   /** @type {import('../users.js').User | undefined} */
   user = undefined;
   /** @type {Answer | undefined} */
   answer = undefined;
-  /** @type {unknown} */
-  failure = undefined;
   /** @type {AbortController | undefined} */
   #running;
 
@@ -73,9 +71,9 @@ class AccessCheck extends Part {
       <form class="card-body stack" @submit=${this.check} @input=${this.clear} @pairs=${{ handleEvent: () => this.clear(), capture: true }}>
         <div class="fields">
           <label class="field"><span>Action</span>
-            <input name="action" required list="common-actions" placeholder="s3:GetObject" spellcheck="false" autocapitalize="none" /></label>
+            <input name="action" required list="common-actions" placeholder="s3:GetObject" autocapitalize="none" /></label>
           <label class="field"><span>Resource</span>
-            <input name="resource" placeholder="bucket/key" spellcheck="false" autocapitalize="none" /></label>
+            <input name="resource" placeholder="bucket/key" autocapitalize="none" /></label>
           <label class="field"><span>With the key</span>
             <select name="key">
               <option value="">Any key without a limit</option>
@@ -85,7 +83,7 @@ class AccessCheck extends Part {
         <datalist id="common-actions">${COMMON_ACTIONS.map((action) => html`<option value=${action}></option>`)}</datalist>
         <flare-pairs what="condition key"></flare-pairs>
         <div><button class="button primary">Check</button></div>
-        ${this.failure ? problem(this.failure) : nothing}
+        ${problem(this.failure)}
         <div role="status">${this.answer ? this.result(this.answer) : nothing}</div>
       </form>
     </section>`;

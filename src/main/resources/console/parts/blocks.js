@@ -6,12 +6,25 @@ import { link } from '../routes.js';
 import { icon } from './icon.js';
 
 /**
- * Renders the heading of a screen. It receives the focus when the screen opens.
+ * Renders the heading of a screen. It receives the focus when the screen opens. A plain text also becomes the page's title.
  * @param {unknown} title
  * @param {unknown} [actions]
  */
-export const heading = (title, actions = nothing) =>
-  html`<div class="heading"><div>${typeof title === 'string' ? html`<h1 tabindex="-1">${title}</h1>` : title}</div><div class="actions">${actions}</div></div>`;
+export function heading(title, actions = nothing) {
+  if (typeof title === 'string') {
+    document.title = `${title} – Flare`;
+  }
+  return html`<div class="heading"><div>${typeof title === 'string' ? html`<h1 tabindex="-1">${title}</h1>` : title}</div><div class="actions">${actions}</div></div>`;
+}
+
+/** Renders an entry of a description list, unless it has no value. @param {string} name @param {unknown} value */
+export const fact = (name, value) => (value ? html`<dt>${name}</dt><dd>${value}</dd>` : nothing);
+
+/** Returns the breadcrumbs that lead to a bucket. @param {string} name */
+export const stepsTo = (name) => [
+  { name: 'Buckets', href: link('buckets') },
+  { name, href: link('browse', name) },
+];
 
 /**
  * Renders breadcrumbs that end with the current location.

@@ -1,17 +1,19 @@
 /** Dialogs for creating, emptying and deleting buckets. */
+
 import { html, nothing } from 'lit';
 import { count } from '../format.js';
 import { listVersions } from '../objects.js';
 import { children, ifAllowed, s3, text } from '../s3.js';
+import { pinBucket } from '../settings.js';
 import { ifStill } from '../writes.js';
 import { note } from './blocks.js';
 import { DeleteDialog } from './delete-dialog.js';
-import { Dialog } from './dialog.js';
+import { confirm, Dialog } from './dialog.js';
 import { toast } from './toast.js';
 
 /** Creates a bucket and resolves with its name. @extends {Dialog<string>} */
 export class NewBucketDialog extends Dialog {
-  static properties = { name: { state: true }, versions: { state: true } };
+  static properties = Dialog.reactive('name', 'versions');
 
   heading = 'New bucket';
   action = 'Create bucket';
@@ -26,12 +28,8 @@ export class NewBucketDialog extends Dialog {
 
   content() {
     return html`<label class="field"><span>Name</span>
-        <input autofocus spellcheck="false" autocapitalize="none" .value=${this.name} @input=${(/** @type {any} */ event) => {
-          this.name = event.target.value.trim();
-        }} /><small>3 to 63 lowercase letters, digits, dots and hyphens, such as family-photos.</small></label>
-      <label class="choice"><input type="checkbox" .checked=${this.versions} @change=${(/** @type {any} */ event) => {
-        this.versions = event.target.checked;
-      }} />Keep older versions (versioning)
+        <input autofocus autocapitalize="none" .value=${this.name} @input=${this.setter('name', true)} /><small>3 to 63 lowercase letters, digits, dots and hyphens, such as family-photos.</small></label>
+      <label class="choice"><input type="checkbox" .checked=${this.versions} @change=${this.setter('versions')} />Keep older versions (versioning)
         <small>Overwritten and deleted objects can be restored. Older versions take space until they are deleted.</small></label>`;
   }
 
@@ -41,18 +39,13 @@ export class NewBucketDialog extends Dialog {
       this.#created = this.name;
     }
     if (this.versions) {
-      await setVersioning(this.name, 'Enabled');
+      const body = '<VersioningConfiguration><Status>Enabled</Status></VersioningConfiguration>';
+      await s3('PUT', this.name, '', { query: { versioning: '' }, body });
     }
     return this.name;
   }
 }
 customElements.define('flare-new-bucket', NewBucketDialog);
-
-/** @param {string} bucket @param {"Enabled" | "Suspended"} state */
-async function setVersioning(bucket, state) {
-  const body = `<VersioningConfiguration><Status>${state}</Status></VersioningConfiguration>`;
-  await s3('PUT', bucket, '', { query: { versioning: '' }, body });
-}
 
 /** Deletes all objects in the bucket after a confirmation. @param {string} bucket */
 export async function emptyBucket(bucket) {
@@ -64,19 +57,15 @@ export async function emptyBucket(bucket) {
 
 /** Deletes a bucket after the user has typed its name. @extends {Dialog<boolean>} */
 class DeleteBucketDialog extends Dialog {
-  static properties = { typed: { state: true }, uploads: { state: true } };
+  static properties = Dialog.reactive('typed', 'uploads');
 
   dangerous = true;
   action = 'Delete bucket';
   bucket = '';
+  verify = async () => {};
   typed = '';
   /** The incomplete uploads in words, or empty if there are none. */
   uploads = '';
-
-  connectedCallback() {
-    super.connectedCallback();
-    this.heading = `Delete the bucket ${this.bucket}?`;
-  }
 
   get ready() {
     return this.typed === this.bucket;
@@ -86,12 +75,11 @@ class DeleteBucketDialog extends Dialog {
     return html`<p>This also deletes the bucket’s settings. Other users can then reuse its name.</p>
       ${this.uploads ? note(`This aborts ${this.uploads}. The parts can’t be restored.`, 'warn') : nothing}
       <label class="field"><span>Type the bucket’s name to confirm</span>
-        <input autofocus spellcheck="false" autocapitalize="none" @input=${(/** @type {any} */ event) => {
-          this.typed = event.target.value.trim();
-        }} /></label>`;
+        <input autofocus autocapitalize="none" @input=${this.setter('typed', true)} /></label>`;
   }
 
   async act() {
+    await this.verify();
     const shown = this.uploads;
     this.uploads = await openUploads(this.bucket);
     if (this.uploads && this.uploads !== shown) {
@@ -110,29 +98,17 @@ async function openUploads(bucket) {
   return length > 0 ? `${text(root, 'IsTruncated') === 'true' ? 'more than ' : ''}${count(length, 'incomplete upload')}` : '';
 }
 
-class NotEmptyDialog extends Dialog {
-  action = '';
-  bucket = '';
-
-  connectedCallback() {
-    super.connectedCallback();
-    this.heading = `${this.bucket} is not empty`;
-  }
-
-  content() {
-    return note('Only an empty bucket can be deleted. Empty it first, with all versions of its objects.', 'warn');
-  }
-}
-customElements.define('flare-not-empty', NotEmptyDialog);
-
 /** @param {string} bucket @returns {Promise<boolean>} true if the bucket was deleted */
 export async function deleteBucket(bucket) {
+  const verify = pinBucket(bucket);
   // A failed check is safe, because the server deletes only empty buckets. It can fail if the user may not list versions.
   if ((await listVersions({ bucket }).catch(() => undefined))?.versions.length) {
-    await new NotEmptyDialog().ask({ bucket });
+    const description = 'Only an empty bucket can be deleted. Empty it first, with all versions of its objects.';
+    await confirm({ heading: `${bucket} is not empty`, description, action: '' });
     return false;
   }
-  const gone = await new DeleteBucketDialog().ask({ bucket, uploads: await openUploads(bucket).catch(() => '') });
+  const heading = `Delete the bucket ${bucket}?`;
+  const gone = await new DeleteBucketDialog().ask({ heading, bucket, verify, uploads: await openUploads(bucket).catch(() => '') });
   if (gone) {
     toast(`${bucket} deleted.`);
   }

@@ -9,13 +9,11 @@ import { Part } from './part.js';
 
 /** Runs doctor and fsck on request, and shows their results. */
 class Checks extends Part {
-  static properties = { running: { state: true }, result: { state: true }, failure: { state: true } };
+  static properties = Part.reactive('running', 'result');
 
   running = '';
   /** @type {Result | null} */
   result = null;
-  /** @type {unknown} */
-  failure = undefined;
   #stop = new AbortController();
 
   disconnectedCallback() {
@@ -95,7 +93,7 @@ class Checks extends Part {
           ${button('Run doctor', () => this.doctor())} ${ifMayChange(button('Check the metadata (fsck)', () => this.metadata()))}
           ${ifMayChange(button('Check the disks (fsck)', () => this.disks()))}
         </div>
-        ${this.failure ? problem(this.failure) : nothing} ${this.result?.description} ${this.result?.more.length ? html`<ul class="stack">${this.result.more}</ul>` : nothing}
+        ${problem(this.failure)} ${this.result?.description} ${this.result?.more.length ? html`<ul class="stack">${this.result.more}</ul>` : nothing}
       </div>
     </section>`;
   }

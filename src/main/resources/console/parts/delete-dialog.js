@@ -1,20 +1,22 @@
 /** Confirmations of deletions, and of writes that destroy data. */
+
 import { html, nothing } from 'lit';
+import { Unreachable } from '../api.js';
 import { count, lastPart, number } from '../format.js';
 import { assess, describe, destroyed, protectionOf } from '../loss.js';
 import { deleteObjects } from '../writes.js';
 import { bar, note } from './blocks.js';
 import { confirm, Dialog } from './dialog.js';
 
-/** @typedef {import('../loss.js').Change} Change */
-/** @typedef {import('../objects.js').Version} Version */
+/** @import { Change, Loss } from '../loss.js' */
+/** @import { Version } from '../objects.js' */
 
 /**
  * Says what a deletion destroys, and then deletes exactly that. Resolves with a description, such as "2 objects".
  * @extends {Dialog<string>}
  */
 export class DeleteDialog extends Dialog {
-  static properties = { found: { state: true }, loss: { state: true }, versioned: { state: true }, tried: { state: true } };
+  static properties = Dialog.reactive('found', 'loss', 'versioned', 'tried');
 
   dangerous = true;
   stoppable = true;
@@ -26,11 +28,10 @@ export class DeleteDialog extends Dialog {
   /** @type {Change["version"]} */
   version = undefined;
   found = 0;
-  /** Undefined while counting. @type {import('../loss.js').Loss | undefined} */
+  /** Undefined while counting. @type {Loss | undefined} */
   loss = undefined;
   versioned = false;
   tried = 0;
-  #count = new AbortController();
 
   connectedCallback() {
     super.connectedCallback();
@@ -39,28 +40,24 @@ export class DeleteDialog extends Dialog {
 
   /** @param {Change["kind"]} kind */
   async count(kind) {
-    this.#count.abort();
-    this.#count = new AbortController();
-    const { signal } = this.#count;
-    Object.assign(this, { kind, found: 0, loss: undefined, failure: undefined });
-    try {
+    Object.assign(this, { kind, found: 0, loss: undefined });
+    await this.prepare(async (signal) => {
       const { bucket, items, version } = this;
       const loss = await assess({ bucket, items, kind, version }, signal, (found) => Object.assign(this, { found }));
-      signal.throwIfAborted();
-      Object.assign(this, { loss, versioned: Boolean(loss.protection.state) });
-    } catch (failure) {
-      if (!signal.aborted) {
-        this.failure = failure;
-      }
-    }
+      return { loss, versioned: Boolean(loss.protection.state) };
+    });
   }
 
   get ready() {
     return Boolean(this.loss?.targets.length);
   }
 
+  get unit() {
+    return this.kind === 'delete' ? 'object' : 'version';
+  }
+
   get what() {
-    return count(this.loss?.targets.length ?? 0, this.kind === 'delete' ? 'object' : 'version');
+    return count(this.loss?.targets.length ?? 0, this.unit);
   }
 
   willUpdate() {
@@ -107,7 +104,7 @@ export class DeleteDialog extends Dialog {
   }
 
   async act() {
-    const { targets, protection } = /** @type {import('../loss.js').Loss} */ (this.loss);
+    const { targets, protection } = /** @type {Loss} */ (this.loss);
     this.tried = 0;
     const isOutdated = JSON.stringify(await protectionOf(this.bucket)) !== JSON.stringify(protection);
     if (isOutdated || (await this.hasBecomeLive(targets))) {
@@ -115,22 +112,28 @@ export class DeleteDialog extends Dialog {
       const cause = isOutdated ? 'The bucket’s versioning or history has changed' : 'An older version has become the live object';
       throw new Error(`${cause}, so nothing was deleted. Check the new result above`);
     }
-    const remove = (/** @type {typeof targets} */ some) =>
-      deleteObjects(this.bucket, some, this.signal, (tried) => Object.assign(this, { tried: this.tried + tried }));
-    // The latest version goes last, and only if the others are gone. Otherwise an older version would become live.
-    const problems = await remove(targets.filter((each) => !each.latest));
-    const blocked = new Set(problems.map((each) => each.key));
-    const left = problems.concat(await remove(targets.filter((each) => each.latest && !blocked.has(each.key))));
+    const left = await this.destroy(targets).catch(async (failure) => {
+      await (this.tried > 0 && !(failure instanceof Unreachable) && this.count(this.kind));
+      throw failure;
+    });
     if (left.length > 0) {
-      const objects = count(new Set(left.map((each) => each.key)).size, 'object');
-      throw new Error(`${objects} could not be deleted. ${lastPart(left[0].key)}: ${left[0].reason}`);
+      const gone = this.tried - left.length;
+      const deleted = gone > 0 ? `${count(gone, this.unit)} ${gone === 1 ? 'was' : 'were'} deleted. ` : '';
+      const keys = new Set(left.map((each) => each.key));
+      this.items = this.items.filter((item) => item.folder || keys.has(item.key));
+      await (deleted && this.count(this.kind));
+      throw new Error(`${deleted}${count(keys.size, 'object')} could not be deleted. ${lastPart(left[0].key)}: ${left[0].reason}`);
     }
     return this.what;
   }
 
-  gone() {
-    this.#count.abort();
-    super.gone();
+  /** Deletes a latest version last, and only if the others are gone. Otherwise an older version would become live. @param {Version[]} targets */
+  async destroy(targets) {
+    const remove = (/** @type {Version[]} */ some) =>
+      deleteObjects(this.bucket, some, this.signal, (tried) => Object.assign(this, { tried: this.tried + tried }));
+    const problems = await remove(targets.filter((each) => !each.latest));
+    const blocked = new Set(problems.map((each) => each.key));
+    return problems.concat(await remove(targets.filter((each) => each.latest && !blocked.has(each.key))));
   }
 }
 customElements.define('flare-delete', DeleteDialog);

@@ -6,30 +6,25 @@ import { readAdmin, writeAdmin } from '../settings.js';
 import { pathOf } from '../users.js';
 import { crumbs, errorNote, heading, ifMayChange, note, waiting } from './blocks.js';
 import { confirm } from './dialog.js';
-import { Part } from './part.js';
+import { Screen } from './part.js';
 import { toast } from './toast.js';
 
 /**
  * Subclasses set collection and label, and implement actions() and content().
  * @template Value
  */
-export class Detail extends Part {
-  /** @type {import('lit').PropertyDeclarations} */
-  static properties = { route: { attribute: false }, value: { state: true }, warnings: { state: true }, failure: { state: true } };
+export class Detail extends Screen {
+  static properties = Screen.reactive('value', 'warnings');
 
   /** The name of the list, both in the admin API and as a screen. */
   collection = '';
   /** The heading of that list. */
   label = '';
-  /** @type {import('../routes.js').Route} */
-  route = { screen: '', name: '', path: '', query: {} };
   /** @type {Value | undefined} */
   value = undefined;
   etag = '';
   /** Warnings about the policy that was saved last. @type {string[]} */
   warnings = [];
-  /** @type {unknown} */
-  failure = undefined;
 
   /** @param {Map<string, unknown>} changed */
   willUpdate(changed) {

@@ -11,8 +11,7 @@ import { Part } from './part.js';
  * @template [Result=void]
  */
 export class Dialog extends Part {
-  /** @type {import('lit').PropertyDeclarations} */
-  static properties = { busy: { state: true }, failure: { state: true } };
+  static properties = Part.reactive('busy');
 
   heading = '';
   /** Label of the submit button, or empty for no button. */
@@ -24,12 +23,11 @@ export class Dialog extends Part {
   /** True to offer "Stop" during a long action. The action must pass {@link signal} to its requests. */
   stoppable = false;
   busy = false;
-  /** @type {unknown} */
-  failure = undefined;
   /** @type {(result?: Result | Promise<Result | undefined>) => void} */
   #resolve = () => {};
   #stop = new AbortController();
   #listening = new AbortController();
+  #loading = new AbortController();
 
   /**
    * Opens the dialog. Resolves with the result of act(), or with undefined if the user cancels.
@@ -69,6 +67,18 @@ export class Dialog extends Part {
 
   get box() {
     return /** @type {HTMLDialogElement} */ (this.querySelector('dialog'));
+  }
+
+  /** Loads properties that the dialog shows, and cancels the previous load. @param {(signal: AbortSignal) => Promise<object>} read */
+  async prepare(read) {
+    this.#loading.abort();
+    this.#loading = new AbortController();
+    const { signal } = this.#loading;
+    this.failure = undefined;
+    const loaded = await read(signal).catch((failure) => ({ failure }));
+    if (!signal.aborted) {
+      Object.assign(this, loaded);
+    }
   }
 
   /** Renders the content between the heading and the buttons. @returns {unknown} */
@@ -133,6 +143,7 @@ export class Dialog extends Part {
   gone() {
     this.#stop.abort();
     this.#listening.abort();
+    this.#loading.abort();
     this.#resolve(undefined);
     this.remove();
   }
@@ -143,7 +154,7 @@ export class Dialog extends Part {
       <form @submit=${this.submit}>
         <h2 id="dialog-heading">${this.heading}</h2>
         <fieldset role="none" ?disabled=${this.busy}>${this.content()}</fieldset>
-        ${this.failure ? problem(this.failure) : nothing}
+        ${problem(this.failure)}
         <footer>
           <button type="button" class="button" ?disabled=${this.busy && !this.stoppable}
             @click=${() => (this.busy ? this.#stop.abort() : this.close())}>${this.busy && this.stoppable ? 'Stop' : this.action ? 'Cancel' : 'Close'}</button>
@@ -158,8 +169,9 @@ export class Dialog extends Part {
   }
 }
 
-/** Renders an error message. @param {unknown} failure */
-export const problem = (failure) => html`<div class="note bad" role="alert">${icon('alert')}<div>${sentence(failure)}</div></div>`;
+/** Renders the error, if there is one. @param {unknown} failure */
+export const problem = (failure) =>
+  failure ? html`<div class="note bad" role="alert">${icon('alert')}<div>${sentence(failure)}</div></div>` : nothing;
 
 /** @extends {Dialog<boolean>} */
 class Confirm extends Dialog {

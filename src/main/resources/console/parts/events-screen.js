@@ -2,7 +2,6 @@
 import { html, nothing } from 'lit';
 import { sentence } from '../format.js';
 import { badge, errorNote, heading, ifMayChange, tabBar, waiting } from './blocks.js';
-import { confirm } from './dialog.js';
 import { Part, Poll } from './part.js';
 import { toast } from './toast.js';
 
@@ -19,10 +18,6 @@ export class EventsScreen extends Part {
     super();
     this.tab = tab;
     this.poll = new Poll(this, load, POLL_SECONDS);
-  }
-
-  firstUpdated() {
-    document.title = `${TABS[this.tab]} – Flare`;
   }
 
   /** @param {Value} _value @returns {unknown} */
@@ -44,11 +39,6 @@ export class EventsScreen extends Part {
   /** @param {string} label @param {() => Promise<unknown>} change */
   button(label, change) {
     return ifMayChange(html`<button class="button" @click=${() => this.reloadAfter(change())}>${label}</button>`);
-  }
-
-  /** @param {Parameters<typeof confirm>[0]} question */
-  confirmButton(question) {
-    return this.button(`${question.action}…`, () => confirm(question));
   }
 
   render() {

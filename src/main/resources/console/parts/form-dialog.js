@@ -6,7 +6,7 @@ const small = (hint) => (hint ? html`<small>${hint}</small>` : nothing);
 
 /** Base class for a dialog whose fields edit named values. It resolves with true after saving. @extends {Dialog<boolean>} */
 export class FormDialog extends Dialog {
-  static properties = { edits: { state: true } };
+  static properties = Dialog.reactive('edits');
 
   /** The values when the dialog was opened. @type {Record<string, any>} */
   initial = {};
@@ -45,7 +45,7 @@ export class FormDialog extends Dialog {
   input(name, label, hint = '', type = 'text') {
     // "new-password" keeps the browser from filling in the console's own login.
     return html`<label class="field" data-field=${this.#field(name)}><span>${label}</span>
-      <input type=${type} spellcheck="false" autocapitalize="none" autocomplete=${type === 'password' ? 'new-password' : 'off'}
+      <input type=${type} autocapitalize="none" autocomplete=${type === 'password' ? 'new-password' : 'off'}
         .value=${this.values[name] ?? ''} @input=${(/** @type {any} */ event) => this.set(name, event.target.value)} />
       ${small(hint)}</label>`;
   }
@@ -53,7 +53,7 @@ export class FormDialog extends Dialog {
   /** @param {string} name @param {string} label @param {string} [hint] */
   textarea(name, label, hint = '') {
     return html`<label class="field" data-field=${this.#field(name)}><span>${label}</span>
-      <textarea rows="4" spellcheck="false" .value=${this.values[name] ?? ''}
+      <textarea rows="4" .value=${this.values[name] ?? ''}
         @input=${(/** @type {any} */ event) => this.set(name, event.target.value)}></textarea>
       ${small(hint)}</label>`;
   }

@@ -7,7 +7,7 @@ import { badge, bar, ifMayChange, note } from './blocks.js';
 import { keyProblems } from './key-problems.js';
 import { keyedList } from './keyed-list.js';
 
-/** @typedef {import('../history.js').Job} Job */
+/** @import { Job } from '../history.js' */
 /** @typedef {{ bucket: string, cancel: (job: Job) => void, undo: (job: Job) => void }} Screen */
 
 const STATES = {
@@ -41,7 +41,7 @@ function jobEntry(screen, job) {
         <p class="muted">Started ${moment(job.started)}${selection ? html` for <bdi class="key mono">${selection}</bdi>` : nothing}</p>
         <p role="status">${summary(job)}</p>
       </div>
-      ${job.kind === 'purge' ? nothing : actions(screen, job)}
+      ${actions(screen, job)}
     </div>
     ${isActive(job) && job.expected > 0 ? bar(job.examined, job.expected, 'Progress') : nothing}
     ${totals.unencrypted > 0 ? note(`${count(totals.unencrypted, 'object')} came back unencrypted, although the bucket encrypts new objects.`, 'warn') : nothing}

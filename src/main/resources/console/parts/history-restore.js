@@ -15,7 +15,7 @@ const ACTIONS = {
 
 /** Previews a restore. Resolves with true after starting the restore or a fork. @extends {Dialog<boolean>} */
 export class RestoreDialog extends Dialog {
-  static properties = { preview: { state: true }, deleteNewer: { state: true } };
+  static properties = Dialog.reactive('preview', 'deleteNewer');
 
   heading = 'Restore an earlier state';
   wide = true;
@@ -33,7 +33,6 @@ export class RestoreDialog extends Dialog {
   preview = undefined;
   /** True if the bucket is deleted. */
   recovers = false;
-  #request = new AbortController();
 
   connectedCallback() {
     super.connectedCallback();
@@ -41,18 +40,9 @@ export class RestoreDialog extends Dialog {
   }
 
   async load() {
-    this.#request.abort();
-    this.#request = new AbortController();
-    const { signal } = this.#request;
     this.preview = undefined;
-    this.failure = undefined;
-    try {
-      this.preview = await getHistory('preview', { ...this.scope, ...this.moment, 'delete-newer': this.deleteNewer }, signal);
-    } catch (failure) {
-      if (!signal.aborted) {
-        this.failure = failure;
-      }
-    }
+    const query = { ...this.scope, ...this.moment, 'delete-newer': this.deleteNewer };
+    await this.prepare(async (signal) => ({ preview: await getHistory('preview', query, signal) }));
   }
 
   get changed() {
@@ -128,11 +118,6 @@ export class RestoreDialog extends Dialog {
     }
     await postHistory('restore', { ...this.scope, point: this.preview?.point, 'delete-newer': this.deleteNewer });
     return true;
-  }
-
-  gone() {
-    this.#request.abort();
-    super.gone();
   }
 }
 customElements.define('flare-history-restore', RestoreDialog);

@@ -4,7 +4,7 @@ import { count, duration, moment, size } from '../format.js';
 import { badge, bar } from './blocks.js';
 import { keyedList } from './keyed-list.js';
 
-/** @typedef {import('../history.js').Change} Change */
+/** @import { Change } from '../history.js' */
 
 /** The number of deletions from which a row is highlighted. */
 const MASS_DELETION = 10;

@@ -61,7 +61,7 @@ export const listCard = (title, buttons, rows, whenEmpty) =>
 
 /** Lets the administrator choose a user, a group or a policy, and adds it with a PUT request. @extends {Dialog<boolean>} */
 export class ChooseDialog extends Dialog {
-  static properties = { names: { state: true }, chosen: { state: true } };
+  static properties = Dialog.reactive('names', 'chosen');
 
   /** The label of the list, such as "Policy". */
   kind = '';
@@ -79,14 +79,7 @@ export class ChooseDialog extends Dialog {
 
   connectedCallback() {
     super.connectedCallback();
-    this.list().then(
-      (all) => {
-        this.names = all.map(({ name }) => name).filter((name) => !this.except.includes(name));
-      },
-      (failure) => {
-        this.failure = failure;
-      },
-    );
+    void this.prepare(async () => ({ names: (await this.list()).map(({ name }) => name).filter((name) => !this.except.includes(name)) }));
   }
 
   get ready() {
@@ -102,9 +95,7 @@ export class ChooseDialog extends Dialog {
       return note(`There is no other ${kind}. Create one first.`);
     }
     return html`<label class="field"><span>${this.kind}</span>
-      <select @change=${(/** @type {any} */ event) => {
-        this.chosen = event.target.value;
-      }}>
+      <select @change=${this.setter('chosen')}>
         <option value="">Choose a ${kind}</option>
         ${this.names.map((name) => html`<option value=${name}>${name}</option>`)}
       </select>

@@ -1,9 +1,8 @@
 import { html, nothing } from 'lit';
 import { send } from '../api.js';
-import { listBuckets } from '../objects.js';
 import { bucketPolicy, PLACEHOLDER, requireBucketName } from '../policies.js';
 import { requireBucket } from '../settings.js';
-import { Dialog } from './dialog.js';
+import { BucketChoice } from './bucket-choice.js';
 import { oneOf } from './panel.js';
 
 const ON_DATE = 'date';
@@ -25,16 +24,9 @@ const LIMITS = [
   ['custom', 'Custom policy', ''],
 ];
 
-/** Creates an access key with an optional name, expiry and limit. @extends {Dialog<import('./user-dialogs.js').IssuedKey>} */
-export class NewKeyDialog extends Dialog {
-  static properties = {
-    lifetime: { state: true },
-    time: { state: true },
-    limit: { state: true },
-    bucket: { state: true },
-    buckets: { state: true },
-    text: { state: true },
-  };
+/** Creates an access key with an optional name, expiry and limit. @extends {BucketChoice<import('./user-dialogs.js').IssuedKey>} */
+export class NewKeyDialog extends BucketChoice {
+  static properties = BucketChoice.reactive('lifetime', 'time', 'limit', 'text');
 
   heading = 'New access key';
   action = 'Create key';
@@ -46,20 +38,7 @@ export class NewKeyDialog extends Dialog {
   lifetime = '';
   time = '';
   limit = 'none';
-  bucket = '';
-  /** @type {string[]} */
-  buckets = [];
   text = bucketPolicy(PLACEHOLDER, 'read');
-
-  connectedCallback() {
-    super.connectedCallback();
-    // The names are only suggestions, and the user may not be allowed to list them.
-    void listBuckets()
-      .catch(() => [])
-      .then((all) => {
-        this.buckets = all.map((each) => each.name);
-      });
-  }
 
   get forBucket() {
     return this.limit.startsWith('bucket-');
@@ -70,18 +49,15 @@ export class NewKeyDialog extends Dialog {
   }
 
   content() {
-    const set = (/** @type {"name" | "lifetime" | "time" | "bucket" | "text"} */ field) => (/** @type {any} */ event) => {
-      this[field] = field === 'text' ? event.target.value : event.target.value.trim();
-    };
     const lifetimes = [['', this.mustExpire ? 'As late as allowed' : 'Never'], ...LIFETIMES];
     return html`<label class="field"><span>Name (optional)</span>
-        <input autofocus maxlength="128" placeholder="For example, nightly backup" @input=${set('name')} /></label>
+        <input autofocus maxlength="128" placeholder="For example, nightly backup" @input=${this.setter('name', true)} /></label>
       <div class="fields">
         <label class="field"><span>Expires</span>
-          <select @change=${set('lifetime')}>${lifetimes.map(([value, label]) => html`<option value=${value}>${label}</option>`)}</select></label>
+          <select @change=${this.setter('lifetime')}>${lifetimes.map(([value, label]) => html`<option value=${value}>${label}</option>`)}</select></label>
         ${
           this.lifetime === ON_DATE
-            ? html`<label class="field"><span>Local time</span><input type="datetime-local" .value=${this.time} @input=${set('time')} /></label>`
+            ? html`<label class="field"><span>Local time</span><input type="datetime-local" .value=${this.time} @input=${this.setter('time')} /></label>`
             : nothing
         }
       </div>
@@ -91,17 +67,11 @@ export class NewKeyDialog extends Dialog {
           this.limit = limit;
         })}
       </fieldset>
-      ${
-        this.forBucket
-          ? html`<label class="field"><span>Bucket</span>
-              <input list="all-buckets" spellcheck="false" autocapitalize="none" .value=${this.bucket} @input=${set('bucket')} />
-              <datalist id="all-buckets">${this.buckets.map((name) => html`<option value=${name}></option>`)}</datalist></label>`
-          : nothing
-      }
+      ${this.forBucket ? this.bucketField() : nothing}
       ${
         this.limit === 'custom'
           ? html`<label class="field"><span>Policy, as JSON</span>
-              <textarea rows="10" spellcheck="false" .value=${this.text} @input=${set('text')}></textarea></label>`
+              <textarea rows="10" .value=${this.text} @input=${this.setter('text')}></textarea></label>`
           : nothing
       }`;
   }

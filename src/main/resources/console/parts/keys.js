@@ -14,11 +14,11 @@ import { Part } from './part.js';
 import { toast } from './toast.js';
 import { SecretDialog } from './user-dialogs.js';
 
-/** @typedef {import('../users.js').Key} Key */
+/** @import { Key } from '../users.js' */
 
 /** Fires "changed" after a key was created, changed or deleted. */
 class Keys extends Part {
-  static properties = { keys: { attribute: false }, path: {}, mayDisable: { attribute: false }, mustExpire: { attribute: false } };
+  static properties = Part.reactive('keys', 'path', 'mayDisable', 'mustExpire');
 
   /** @type {Key[]} */
   keys = [];
@@ -122,7 +122,7 @@ class Keys extends Part {
     </tr>`;
   }
 }
-customElements.define('flare-keys', Keys);
+customElements.define('flare-key-list', Keys);
 
 class LimitDialog extends Dialog {
   action = '';

@@ -13,6 +13,8 @@ import { Part } from './part.js';
  * @property {boolean} [dangerous]
  */
 
+/** @typedef {(Choice | false)[]} Choices false for a choice that does not apply */
+
 class Menu extends Part {
   /** @type {Choice[]} */
   choices = [];
@@ -86,7 +88,7 @@ let closes = false;
 
 /**
  * @param {string} label the accessible name of the button
- * @param {() => Choice[]} choices
+ * @param {() => Choices} choices
  * @param {unknown} [description] the content of the button
  * @param {string} [shape]
  */
@@ -99,7 +101,7 @@ export function menuButton(label, choices, description = icon('more'), shape = '
       return;
     }
     button.setAttribute('aria-expanded', 'true');
-    document.querySelector('main')?.append(Object.assign(new Menu(), { button, choices: choices() }));
+    document.querySelector('main')?.append(Object.assign(new Menu(), { button, choices: choices().filter(Boolean) }));
   };
   const press = (/** @type {any} */ event) => {
     closes = event.currentTarget.getAttribute('aria-expanded') === 'true';

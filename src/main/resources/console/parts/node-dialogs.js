@@ -4,9 +4,9 @@ import { admin, ServerError } from '../api.js';
 import { count } from '../format.js';
 import { Dialog } from './dialog.js';
 
-/** @typedef {"draining" | "lost" | "removed"} State */
+/** @typedef {keyof typeof ACTIONS} State */
 
-const ACTIONS = /** @type {Record<State, { title: string, action: string, description: string, forced: string }>} */ ({
+const ACTIONS = {
   draining: {
     title: 'Drain node %',
     action: 'Drain node',
@@ -26,7 +26,7 @@ const ACTIONS = /** @type {Record<State, { title: string, action: string, descri
     description: 'The node leaves the cluster permanently. Only an empty node can be removed.',
     forced: '',
   },
-});
+};
 
 /** Changes a node's state. The user can force a rejected change, unless it is a removal. @extends {Dialog<boolean>} */
 export class NodeStateDialog extends Dialog {
@@ -82,10 +82,10 @@ export class NodePlaceDialog extends Dialog {
       this.node
         ? nothing
         : html`<label class="field"><span>Address</span>
-            <input name="url" required autofocus placeholder="http://10.0.0.7:9000" spellcheck="false" />
+            <input name="url" required autofocus placeholder="http://10.0.0.7:9000" />
             <small>The URL of the node’s data port. The node must be running with this cluster’s secret.</small></label>`
     }
-      <label class="field"><span>Zone</span><input name="zone" .defaultValue=${this.node?.zone ?? ''} spellcheck="false" />
+      <label class="field"><span>Zone</span><input name="zone" .defaultValue=${this.node?.zone ?? ''} />
         <small>The failure domain, such as a machine or a rack. Copies of a chunk are placed in different zones.</small></label>
       <label class="field"><span>Weight</span><input name="weight" type="number" min="0.000001" step="any" ?required=${Boolean(this.node)} placeholder=${this.node ? '' : 'Automatic'} .defaultValue=${String(this.node?.weight ?? '')} />
         <small>The node’s relative share of the data. Give a disk of twice the size twice the weight.</small></label>`;

@@ -8,9 +8,11 @@ import { copied } from './copy.js';
 import { confirmLoss } from './delete-dialog.js';
 import { Dialog } from './dialog.js';
 
+export const ACL_HINT = html`<p class="hint">The object’s ACL is reset to private if you may not read it.</p>`;
+
 /** Creates a folder and resolves with its key. @extends {Dialog<string>} */
 export class NewFolderDialog extends Dialog {
-  static properties = { name: { state: true } };
+  static properties = Dialog.reactive('name');
 
   heading = 'New folder';
   action = 'Create';
@@ -25,9 +27,7 @@ export class NewFolderDialog extends Dialog {
 
   content() {
     return html`<label class="field"><span>Name</span>
-      <input .value=${this.name} @input=${(/** @type {any} */ event) => {
-        this.name = event.target.value;
-      }} autofocus /></label>`;
+      <input .value=${this.name} @input=${this.setter('name')} autofocus /></label>`;
   }
 
   async act() {
@@ -41,7 +41,7 @@ customElements.define('flare-new-folder', NewFolderDialog);
 
 /** Renames, moves or copies an object within its bucket. Resolves with the new key. @extends {Dialog<string>} */
 export class CopyDialog extends Dialog {
-  static properties = { target: { state: true } };
+  static properties = Dialog.reactive('target');
 
   bucket = '';
   key = '';
@@ -68,10 +68,9 @@ export class CopyDialog extends Dialog {
 
   content() {
     return html`<label class="field"><span>New path in ${this.bucket}</span>
-      <input .value=${this.target} spellcheck="false" autofocus @input=${(/** @type {any} */ event) => {
-        this.target = event.target.value;
-      }} /><small>An existing object with the path “${this.newKey}” is not overwritten.
-        ${this.moves ? 'Without versioning, the object keeps its age, so a lifecycle rule for the new path can expire it immediately.' : ''}</small></label>`;
+      <input .value=${this.target} autofocus @input=${this.setter('target')} /><small>An existing object with the path “${this.newKey}” is not overwritten.
+        ${this.moves ? 'Without versioning, the object keeps its age, so a lifecycle rule for the new path can expire it immediately.' : ''}</small></label>
+      ${this.moves ? ACL_HINT : nothing}`;
   }
 
   async act() {
@@ -93,7 +92,7 @@ const TERMS = /** @type {const} */ ([
 
 /** Creates a presigned URL that anyone can open until it expires. */
 export class ShareDialog extends Dialog {
-  static properties = { url: { state: true }, seconds: { state: true } };
+  static properties = Dialog.reactive('url', 'seconds');
 
   action = 'Create link';
   staysOpen = true;

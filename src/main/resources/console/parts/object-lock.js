@@ -1,6 +1,6 @@
 /** The card that shows the retention and the legal hold of an object version, and the dialog that edits them. */
 import { html, nothing } from 'lit';
-import { date } from '../format.js';
+import { date, TIME_ZONE } from '../format.js';
 import { isActive, needsBypass, readLock, setLegalHold, setRetention } from '../lock.js';
 import { CHANGED } from '../writes.js';
 import { badge, errorNote, note } from './blocks.js';
@@ -8,15 +8,13 @@ import { Dialog } from './dialog.js';
 import { oneOf } from './panel.js';
 import { Part } from './part.js';
 
-/** @typedef {import('../lock.js').Lock} Lock */
-/** @typedef {import('../lock.js').Retention} Retention */
-/** @typedef {import('../lock.js').Target} Target */
+/** @import { Lock, Retention, Target } from '../lock.js' */
 
 const MODES = { GOVERNANCE: 'Governance', COMPLIANCE: 'Compliance' };
 const NOT_PERMITTED = html`<span class="muted">You don’t have permission to see it</span>`;
 
 class ObjectLock extends Part {
-  static properties = { bucket: {}, key: {}, facts: { attribute: false }, lock: { state: true }, failure: { state: true } };
+  static properties = Part.reactive('bucket', 'key', 'facts', 'lock');
 
   bucket = '';
   key = '';
@@ -24,8 +22,6 @@ class ObjectLock extends Part {
   facts = undefined;
   /** @type {Lock | null} */
   lock = null;
-  /** @type {unknown} */
-  failure = undefined;
 
   /** Returns the displayed version, so that a newer upload is never locked by mistake. @returns {Target} */
   get target() {
@@ -92,7 +88,7 @@ function describe(retention) {
 
 /** @extends {Dialog<void>} */
 class LockDialog extends Dialog {
-  static properties = { retention: { state: true }, hold: { state: true }, confirmed: { state: true } };
+  static properties = Dialog.reactive('retention', 'hold', 'confirmed');
 
   heading = 'Retention and legal hold';
   /** @type {Target} */
@@ -136,9 +132,7 @@ class LockDialog extends Dialog {
       ${
         this.hold === undefined
           ? nothing
-          : html`<label class="choice"><input type="checkbox" .checked=${this.hold} @change=${(/** @type {any} */ event) => {
-              this.hold = event.target.checked;
-            }} />Legal hold<small>Has no end date. It applies until somebody turns it off.</small></label>`
+          : html`<label class="choice"><input type="checkbox" .checked=${this.hold} @change=${this.setter('hold')} />Legal hold<small>Has no end date. It applies until somebody turns it off.</small></label>`
       }`;
   }
 
@@ -169,15 +163,13 @@ class LockDialog extends Dialog {
     // Bind defaultValue instead of value, so that rendering does not overwrite a partly typed date.
     return html`<label class="field"><span>Retain until</span>
       <input type="datetime-local" required max="9999-12-30T23:59" .defaultValue=${localTime(until)} @input=${change} />
-      <small>In your time zone, ${Intl.DateTimeFormat().resolvedOptions().timeZone}</small>
+      <small>In your time zone, ${TIME_ZONE}</small>
     </label>`;
   }
 
   /** @param {string} until */
   confirmation(until) {
-    return html`<label class="choice"><input type="checkbox" .checked=${this.confirmed} @change=${(/** @type {any} */ event) => {
-      this.confirmed = event.target.checked;
-    }} />I understand that nobody can delete this version before ${date(until)}<small>Compliance retention cannot be shortened or removed.</small></label>`;
+    return html`<label class="choice"><input type="checkbox" .checked=${this.confirmed} @change=${this.setter('confirmed')} />I understand that nobody can delete this version before ${date(until)}<small>Compliance retention cannot be shortened or removed.</small></label>`;
   }
 
   async act() {

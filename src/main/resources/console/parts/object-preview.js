@@ -13,7 +13,7 @@ const TEXT_NAMES = /\.(txt|md|log|csv|tsv|json|xml|ya?ml|toml|ini|conf|sh|sql|js
 
 /** Previews an object according to its content type. HTML and SVG are shown as text, so that their scripts never run. */
 class Preview extends Part {
-  static properties = { bucket: {}, key: {}, version: {}, facts: { attribute: false }, text: { state: true }, failure: { state: true } };
+  static properties = Part.reactive('bucket', 'key', 'version', 'facts', 'text');
 
   bucket = '';
   key = '';
@@ -23,8 +23,6 @@ class Preview extends Part {
   facts = undefined;
   /** @type {string | undefined} */
   text = undefined;
-  /** @type {unknown} */
-  failure = undefined;
 
   get isText() {
     const type = this.facts?.type ?? '';

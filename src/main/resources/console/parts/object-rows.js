@@ -10,7 +10,7 @@ import { menuButton } from './menu.js';
 import { CopyDialog, ShareDialog } from './object-dialogs.js';
 import { toast } from './toast.js';
 
-/** @typedef {import('../objects.js').Item} Item */
+/** @import { Item } from '../objects.js' */
 
 /**
  * @typedef {object} Folder the screen that shows the folder
@@ -54,18 +54,13 @@ export function objectRow(folder, item) {
   </tr>`;
 }
 
-/** @param {Folder} folder @param {Item} item @returns {import('./menu.js').Choice[]} */
+/** @param {Folder} folder @param {Item} item @returns {import('./menu.js').Choices} */
 function choices(folder, item) {
   const bucket = folder.route.name;
   const { key } = item;
   const remove = /** @type {const} */ ({ label: 'Delete', icon: 'trash', dangerous: true, onAction: () => void folder.delete([key]) });
   if (item.folder) {
-    return [
-      ...(has('zip')
-        ? [{ label: 'Download as ZIP', icon: /** @type {const} */ ('download'), href: zipAddress(bucket, key), download: '' }]
-        : []),
-      remove,
-    ];
+    return [has('zip') && { label: 'Download as ZIP', icon: 'download', href: zipAddress(bucket, key), download: '' }, remove];
   }
   const copy = async (/** @type {boolean} */ moves) => {
     await new CopyDialog().ask({ bucket, key, etag: item.etag, moves });

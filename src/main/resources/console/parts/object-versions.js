@@ -11,13 +11,13 @@ import { menuButton } from './menu.js';
 import { Part } from './part.js';
 import { toast } from './toast.js';
 
-/** @typedef {import('../objects.js').Version} Version */
+/** @import { Version } from '../objects.js' */
 
 const MAX_SHOWN = 1000;
 
 /** Lists the versions of an object, if it has several or a delete marker. Fires "changed" after a restore or a deletion. */
 class Versions extends Part {
-  static properties = { bucket: {}, key: {}, facts: { attribute: false }, versions: { state: true } };
+  static properties = Part.reactive('bucket', 'key', 'facts', 'versions');
 
   bucket = '';
   key = '';
@@ -87,14 +87,12 @@ class Versions extends Part {
       dangerous: true,
       onAction: () => void this.delete(version),
     });
-    /** @returns {import('./menu.js').Choice[]} */
+    /** @returns {import('./menu.js').Choices} */
     const choices = () =>
       version.marker
         ? [remove]
         : [
-            ...(version.latest
-              ? []
-              : [{ label: 'Restore', icon: /** @type {const} */ ('restore'), onAction: () => void this.restore(version) }]),
+            !version.latest && { label: 'Restore', icon: 'restore', onAction: () => void this.restore(version) },
             { label: 'Download', icon: 'download', href: address(bucket, key, { versionId: version.id }), download: lastPart(key) },
             remove,
           ];

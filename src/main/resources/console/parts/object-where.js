@@ -28,15 +28,7 @@ function describe({ coding, state, spareShards }) {
 
 /** Shows which nodes store an object's chunks. Verification runs only on request, because it reads every copy. */
 class Where extends Part {
-  static properties = {
-    bucket: {},
-    key: {},
-    version: {},
-    pieces: { state: true },
-    next: { state: true },
-    busy: { state: true },
-    failure: { state: true },
-  };
+  static properties = Part.reactive('bucket', 'key', 'version', 'pieces', 'next', 'busy');
 
   bucket = '';
   key = '';
@@ -48,8 +40,6 @@ class Where extends Part {
   next = null;
   busy = false;
   verify = false;
-  /** @type {unknown} */
-  failure = undefined;
 
   /** @param {Map<string, unknown>} changed */
   willUpdate(changed) {
@@ -90,7 +80,7 @@ class Where extends Part {
         ${this.pieces ? nothing : html`<button class="button quiet" ?disabled=${this.busy} @click=${() => this.load(false)}>Show</button>`}
         <button class="button quiet" ?disabled=${this.busy} @click=${() => this.load(true)}>Verify copies</button>
       </header>
-      ${this.failure ? errorNote(this.failure) : nothing} ${this.busy && !this.pieces ? html`<div class="card-body">${waiting(3)}</div>` : nothing}
+      ${errorNote(this.failure)} ${this.busy && !this.pieces ? html`<div class="card-body">${waiting(3)}</div>` : nothing}
       ${this.pieces ? this.table(this.pieces) : nothing}
     </section>`;
   }
@@ -124,8 +114,7 @@ class Where extends Part {
 
   /** @param {Copy} copy */
   copy(copy) {
-    const [description, kind] = copy.check ? CHECKS[copy.check] : ['', /** @type {const} */ ('')];
-    return html`<div>Node ${copy.node}${copy.zone ? ` in ${copy.zone}` : ''} ${description ? badge(description, kind) : nothing}
+    return html`<div>Node ${copy.node}${copy.zone ? ` in ${copy.zone}` : ''} ${copy.check ? badge(...CHECKS[copy.check]) : nothing}
       ${copy.note ? html`<span class="muted small">${copy.note}</span>` : nothing}</div>`;
   }
 }

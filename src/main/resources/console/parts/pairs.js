@@ -2,11 +2,11 @@ import { html } from 'lit';
 import { icon } from './icon.js';
 import { Part } from './part.js';
 
-/** @typedef {import('../metadata.js').Pair} Pair */
+/** @import { Pair } from '../metadata.js' */
 
 /** Editor for name-value pairs, such as tags and metadata. */
 export class Pairs extends Part {
-  static properties = { pairs: { attribute: false }, edited: { state: true }, what: {} };
+  static properties = Part.reactive('pairs', 'edited', 'what');
 
   /** @type {Pair[]} */
   pairs = [];
@@ -48,8 +48,8 @@ export class Pairs extends Part {
     return html`<div class="stack">
       ${this.edited.map(
         (pair, at) => html`<div class="pair">
-          <input aria-label="Name of ${this.what} ${at + 1}" placeholder="Name" .value=${pair.name} @input=${typed(at, 'name')} spellcheck="false" />
-          <input aria-label="Value of ${this.what} ${at + 1}" placeholder="Value" .value=${pair.value} @input=${typed(at, 'value')} spellcheck="false" />
+          <input aria-label="Name of ${this.what} ${at + 1}" placeholder="Name" .value=${pair.name} @input=${typed(at, 'name')} />
+          <input aria-label="Value of ${this.what} ${at + 1}" placeholder="Value" .value=${pair.value} @input=${typed(at, 'value')} />
           <button type="button" class="button quiet only" aria-label="Remove ${this.what} ${at + 1}" @click=${() => this.set(this.edited.filter((_, index) => index !== at))}>${icon('close')}</button>
         </div>`,
       )}

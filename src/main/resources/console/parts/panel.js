@@ -10,17 +10,11 @@ import { toast } from './toast.js';
  * @template Value
  */
 export class Panel extends Part {
-  /** @type {import('lit').PropertyDeclarations} */
-  static properties = {
-    bucket: {},
-    turn: { attribute: false },
-    value: { state: true },
-    stored: { state: true },
-    busy: { state: true },
-    failure: { state: true },
-  };
+  static properties = Part.reactive('bucket', 'turn', 'value', 'stored', 'busy');
 
   bucket = '';
+  /** Throws if the bucket was replaced. */
+  verify = async () => {};
   /** Incremented when another panel saves, so that this panel reloads. */
   turn = 0;
   /** The setting's name in S3. */
@@ -33,8 +27,6 @@ export class Panel extends Part {
   /** The value stored on the server. @type {Value | undefined} */
   stored = undefined;
   busy = false;
-  /** @type {unknown} */
-  failure = undefined;
   /** The ETag of the stored value. */
   #etag = '';
   #requests = 0;
@@ -117,6 +109,7 @@ export class Panel extends Part {
     this.busy = true;
     this.failure = undefined;
     try {
+      await this.verify();
       await this.write(value, this.#etag);
       await this.load();
       toast(`${this.heading}: ${this.outcome(value)}.`);
@@ -125,6 +118,17 @@ export class Panel extends Part {
       this.failure = failure;
     }
     this.busy = false;
+  }
+
+  /** Changes some fields of the value in the form. @param {Partial<Value>} fields */
+  edit(fields) {
+    this.value = /** @type {Value} */ ({ ...this.value, ...fields });
+  }
+
+  /** Renders the form of a value that is one of several choices. @param {Parameters<typeof oneOf>[2]} choices */
+  radios(choices) {
+    const choose = (/** @type {string} */ value) => Object.assign(this, { value });
+    return html`<div role="radiogroup" aria-label=${this.heading}>${oneOf(this.subresource, String(this.value), choices, choose)}</div>`;
   }
 
   reset() {
@@ -139,8 +143,8 @@ export class Panel extends Part {
       <header><h2>${this.heading}</h2></header>
       <form class="card-body stack" @submit=${this.save}>
         <p class="muted">${this.description}</p>
-        ${value !== undefined ? this.form(value) : this.failure ? nothing : waiting(2)}
-        ${this.failure ? problem(this.failure) : nothing}
+        <fieldset role="none" ?disabled=${this.busy}>${value !== undefined ? this.form(value) : this.failure ? nothing : waiting(2)}</fieldset>
+        ${problem(this.failure)}
         ${
           value !== undefined && this.changed
             ? html`<div class="actions">

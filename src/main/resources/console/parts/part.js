@@ -1,9 +1,21 @@
 /** The base class of the console's elements, and helpers for polling. */
+
 import { LitElement } from 'lit';
 import { ServerError, Unreachable } from '../api.js';
+import { parse } from '../routes.js';
 
 /** Renders without shadow DOM, so that one style sheet applies and labels and ARIA roles work across elements. */
 export class Part extends LitElement {
+  static properties = Part.reactive('failure');
+
+  /** Declares the properties whose changes render the element again. @param {string[]} names @returns {import('lit').PropertyDeclarations} */
+  static reactive(...names) {
+    return Object.fromEntries(names.map((name) => [name, {}]));
+  }
+
+  /** The error to show. @type {unknown} */
+  failure = undefined;
+
   connectedCallback() {
     unhide(this);
     super.connectedCallback();
@@ -12,6 +24,19 @@ export class Part extends LitElement {
   createRenderRoot() {
     return this;
   }
+
+  /** Returns a listener that stores a field's value in a property. @param {string} name */
+  setter(name, trims = false) {
+    return (/** @type {any} */ { target }) =>
+      Object.assign(this, { [name]: target.type === 'checkbox' ? target.checked : trims ? target.value.trim() : target.value });
+  }
+}
+
+/** Base class for a screen whose content depends on the URL. */
+export class Screen extends Part {
+  static properties = Part.reactive('route');
+
+  route = parse('');
 }
 
 /** Moves class field values into Lit's reactive properties. Otherwise the fields would shadow them. @param {any} part */

@@ -1,13 +1,13 @@
 import { html } from 'lit';
 import { lastPart } from '../format.js';
 import { go, link } from '../routes.js';
-import { crumbs } from './blocks.js';
+import { crumbs, stepsTo } from './blocks.js';
 import { icon } from './icon.js';
 import { Part } from './part.js';
 
 /** Breadcrumbs for the current path, which can also be edited as text. */
 class Path extends Part {
-  static properties = { bucket: {}, path: {}, typing: { state: true } };
+  static properties = Part.reactive('bucket', 'path', 'typing');
 
   bucket = '';
   /** The key of a folder or an object. */
@@ -42,15 +42,11 @@ class Path extends Part {
     if (this.typing) {
       const keys = (/** @type {KeyboardEvent} */ event) => event.key === 'Escape' && this.leave();
       return html`<form class="path" @submit=${this.submit} @keydown=${keys}>
-        <input aria-label="Path" .value="/${this.bucket}/${this.path}" spellcheck="false" autocapitalize="none" />
+        <input aria-label="Path" .value="/${this.bucket}/${this.path}" autocapitalize="none" />
         <button class="button">Go</button>
       </form>`;
     }
-    /** @type {{ name: string, href: string }[]} */
-    const steps = [
-      { name: 'Buckets', href: link('buckets') },
-      { name: this.bucket, href: link('browse', this.bucket) },
-    ];
+    const steps = stepsTo(this.bucket);
     for (let end = this.path.indexOf('/') + 1; end > 0; end = this.path.indexOf('/', end) + 1) {
       const folder = this.path.slice(0, end);
       steps.push({ name: lastPart(folder).replace(/\/$/, '') || '/', href: link('browse', this.bucket, folder) });

@@ -49,11 +49,11 @@ class Peers extends Part {
 
   /** @param {Peer} peer @param {number} all */
   row(peer, all) {
-    /** @returns {import('./menu.js').Choice[]} */
+    /** @returns {import('./menu.js').Choices} */
     const choices = () => [
-      ...(peer.voter
-        ? [{ label: 'Transfer leadership', icon: /** @type {const} */ ('check'), onAction: () => void this.action(peer, 'transfer') }]
-        : [{ label: 'Promote to voter', icon: /** @type {const} */ ('plus'), onAction: () => void this.action(peer, 'add') }]),
+      peer.voter
+        ? { label: 'Transfer leadership', icon: 'check', onAction: () => void this.action(peer, 'transfer') }
+        : { label: 'Promote to voter', icon: 'plus', onAction: () => void this.action(peer, 'add') },
       { label: 'Remove…', icon: 'trash', dangerous: true, onAction: () => void this.action(peer, 'remove') },
     ];
     const role = {

@@ -16,7 +16,7 @@ function editable(json) {
 
 /** Creates or edits a named or an inline policy. @extends {Dialog<SavedPolicy>} */
 export class PolicyDialog extends Dialog {
-  static properties = { name: { state: true }, text: { state: true } };
+  static properties = Dialog.reactive('name', 'text');
 
   wide = true;
   /** The admin path below which the policy is stored. */
@@ -45,14 +45,10 @@ export class PolicyDialog extends Dialog {
       this.policy
         ? nothing
         : html`<label class="field"><span>Policy name</span>
-            <input autofocus spellcheck="false" autocapitalize="none" @input=${(/** @type {any} */ event) => {
-              this.name = event.target.value.trim();
-            }} /></label>`
+            <input autofocus autocapitalize="none" @input=${this.setter('name', true)} /></label>`
     }
       <label class="field"><span>Policy, as JSON</span>
-        <textarea rows="16" spellcheck="false" ?readonly=${!this.action} .value=${this.text} @input=${(/** @type {any} */ event) => {
-          this.text = event.target.value;
-        }}></textarea></label>
+        <textarea rows="16" ?readonly=${!this.action} .value=${this.text} @input=${this.setter('text')}></textarea></label>
       <p class="hint">${this.policy ? this.hint : 'This example allows reading and writing one bucket. Replace BUCKET with its name.'}</p>`;
   }
 

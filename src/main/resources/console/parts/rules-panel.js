@@ -27,19 +27,22 @@ import { Part } from './part.js';
  */
 
 /** Lists a bucket's rules of one kind. Each rule is saved separately. */
-class RulesPanel extends Part {
-  static properties = { bucket: {}, rules: { state: true }, failure: { state: true } };
+export class RulesPanel extends Part {
+  static properties = Part.reactive('bucket', 'rules');
 
   bucket = '';
-  /** @type {RuleKind} */
-  kind = /** @type {any} */ (undefined);
+  verify = async () => {};
   /** @type {Element[] | undefined} */
   rules = undefined;
-  /** @type {unknown} */
-  failure = undefined;
+
+  /** @param {RuleKind} kind */
+  constructor(kind) {
+    super();
+    this.kind = kind;
+  }
 
   get stored() {
-    return new RuleDocument(this.bucket, this.kind.subresource);
+    return new RuleDocument(this.bucket, this.kind.subresource, this.verify);
   }
 
   /** @param {Map<string, unknown>} changed */
@@ -88,7 +91,7 @@ class RulesPanel extends Part {
         <p class="muted">${description}</p>
         ${keyedList(this.rules ?? [], ['textContent'], (rule, index) => this.row(rule, index + 1))}
         ${this.rules || this.failure ? nothing : waiting(2)}
-        ${this.failure ? problem(this.failure) : nothing}
+        ${problem(this.failure)}
         <div class="actions" ?hidden=${!this.rules}>
           <button class="button" @click=${() => this.reloadAfter(this.add())}>Add rule</button>
           ${me().administrator && this.rules?.length ? html`<a class="button" href=${link(statusScreen)}>Show status</a>` : nothing}
@@ -130,6 +133,7 @@ class RuleDialog extends FormDialog {
     return this.rule ? Object.keys(this.edits).length > 0 : Boolean(this.values.target?.trim());
   }
 
+  /** @returns {unknown} */
   content() {
     if (this.choices?.length === 0) {
       return note(html`No ${this.kind.subresource} target allows this bucket.
@@ -148,6 +152,3 @@ class RuleDialog extends FormDialog {
   }
 }
 customElements.define('flare-rule-dialog', RuleDialog);
-
-/** @param {RuleKind} kind @param {string} bucket */
-export const rulesPanel = (kind, bucket) => html`<flare-rules-panel .kind=${kind} .bucket=${bucket}></flare-rules-panel>`;

@@ -1,5 +1,7 @@
 /** Dialogs that add, change and test a target. */
+
 import { html, nothing } from 'lit';
+import { forConsole } from '../advice.js';
 import { admin } from '../api.js';
 import { readAdmin, writeAdmin } from '../settings.js';
 import { KINDS, OPTIONS, targetPath } from '../targets.js';
@@ -7,7 +9,7 @@ import { note, waiting } from './blocks.js';
 import { confirm, Dialog } from './dialog.js';
 import { FormDialog } from './form-dialog.js';
 
-/** @typedef {import('../targets.js').Target} Target */
+/** @import { Target } from '../targets.js' */
 
 /** Adds or edits a target. Sends only the edited options, because the server returns neither secrets nor the path of a webhook. */
 class TargetDialog extends FormDialog {
@@ -113,28 +115,23 @@ export async function removeTarget(name) {
 }
 
 class TestDialog extends Dialog {
-  static properties = { checks: { state: true } };
+  static properties = Dialog.reactive('checks');
 
   action = '';
   name = '';
   /** @type {{ ok: boolean, message: string }[] | undefined} */
   checks = undefined;
 
-  async firstUpdated() {
-    super.firstUpdated();
-    try {
-      this.checks = (await admin(`${targetPath(this.name)}/test`, { method: 'POST' })).checks;
-    } catch (failure) {
-      this.checks = [];
-      this.failure = failure;
-    }
+  connectedCallback() {
+    super.connectedCallback();
+    void this.prepare(async () => ({ checks: (await admin(`${targetPath(this.name)}/test`, { method: 'POST' })).checks }));
   }
 
   content() {
     const results = this.checks?.map(({ ok, message }) =>
-      note(html`<strong>${ok ? 'Passed' : 'Failed'}:</strong> ${message}`, ok ? 'good' : 'bad'),
+      note(html`<strong>${ok ? 'Passed' : 'Failed'}:</strong> ${forConsole(message)}`, ok ? 'good' : 'bad'),
     );
-    return html`<div class="stack" aria-live="polite">${results ?? waiting(2)}</div>`;
+    return html`<div class="stack" aria-live="polite">${results ?? (this.failure ? nothing : waiting(2))}</div>`;
   }
 }
 customElements.define('flare-target-test', TestDialog);

@@ -5,13 +5,13 @@ import { confirm, Dialog } from './dialog.js';
 import { addButton, listCard, row, rowButton } from './identity.js';
 import './pairs.js';
 
-/** @typedef {import('../users.js').TrustRule} TrustRule */
+/** @import { TrustRule, User } from '../users.js' */
 
 /** @param {TrustRule} rule */
 const claimsOf = (rule) => Object.entries(rule.claims).map(([claim, pattern]) => `${claim} = ${pattern}`);
 
 /**
- * @param {import('../users.js').User} user
+ * @param {User} user
  * @param {string} path the admin path of the user's trust rules
  * @param {() => void} onChange
  */
@@ -42,7 +42,7 @@ export function trustCard(user, path, onChange) {
 
 /** @extends {Dialog<boolean>} */
 class TrustDialog extends Dialog {
-  static properties = { provider: { state: true }, claims: { state: true } };
+  static properties = Dialog.reactive('provider', 'claims');
 
   action = 'Add rule';
   wide = true;
@@ -57,9 +57,7 @@ class TrustDialog extends Dialog {
 
   content() {
     return html`<label class="field"><span>Provider</span>
-        <input autofocus spellcheck="false" autocapitalize="none" @input=${(/** @type {any} */ event) => {
-          this.provider = event.target.value.trim();
-        }} />
+        <input autofocus autocapitalize="none" @input=${this.setter('provider', true)} />
         <small>The name of an identity provider in the settings below flare.oidc.</small></label>
       <fieldset class="stack"><legend>Claims</legend>
         <p class="hint">A token must match every claim. In a value, * stands for any text, as in system:serviceaccount:db:*.</p>

@@ -8,7 +8,7 @@ const MAX_LISTED_PROBLEMS = 100;
 
 /** Restores deleted objects and folders of a versioned bucket. It shows the progress, and stays open with the result. */
 export class UndeleteDialog extends Dialog {
-  static properties = { progress: { state: true } };
+  static properties = Dialog.reactive('progress');
 
   action = 'Restore';
   staysOpen = true;
@@ -16,7 +16,7 @@ export class UndeleteDialog extends Dialog {
   bucket = '';
   /** See {@link undelete}. @type {string[]} */
   keys = [];
-  /** @type {{ restored: number, failed: number, problems: import('../undelete.js').Problem[] } | undefined} */
+  /** @type {{ restored: number, failed: number, problems: import('../writes.js').Problem[] } | undefined} */
   progress = undefined;
 
   willUpdate() {

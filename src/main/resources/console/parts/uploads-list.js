@@ -9,7 +9,8 @@ import { keyedList } from './keyed-list.js';
 import { Part } from './part.js';
 import { toast } from './toast.js';
 
-/** @typedef {import('../uploads.js').Upload} Upload */
+/** @import { Upload } from '../uploads.js' */
+/** @import { Known } from '../interrupted.js' */
 
 /** Display order: uploads that need a decision come first, followed by those in progress. */
 const ORDER = ['exists', 'failed', 'sending', 'waiting', 'done'];
@@ -22,10 +23,10 @@ const CLOSE_AFTER_MILLIS = 10_000;
 
 /** Lists running, failed and interrupted uploads. It stays visible when the user navigates. */
 class UploadsList extends Part {
-  static properties = { folded: { state: true }, lost: { state: true } };
+  static properties = Part.reactive('folded', 'lost');
 
   folded = false;
-  /** @type {import('../interrupted.js').Known[]} */
+  /** @type {Known[]} */
   lost = [];
   /** @type {ReturnType<typeof setTimeout> | undefined} */
   #timer;
@@ -96,12 +97,9 @@ class UploadsList extends Part {
 
   /** @param {Upload[]} all */
   progress(all) {
-    const sum = (/** @type {(each: Upload) => number} */ of) => all.reduce((before, each) => before + of(each), 0);
-    return bar(
-      sum((each) => each.sent),
-      sum((each) => each.file.size),
-      'All uploads',
-    );
+    const sent = all.reduce((sum, each) => sum + each.sent, 0);
+    const total = all.reduce((sum, each) => sum + each.file.size, 0);
+    return bar(sent, total, 'All uploads');
   }
 
   /** @param {Upload[]} exist */
@@ -124,26 +122,26 @@ class UploadsList extends Part {
       waiting: size(upload.file.size),
       sending: `${size(upload.sent)} of ${size(upload.file.size)}`,
       done: 'Uploaded',
-      exists: upload.problem,
+      exists: 'Not uploaded yet',
       failed: 'Failed',
     }[upload.state];
     return html`<li>
-      <div class="file"><span title=${upload.key}>${name}</span><br /><span class="small muted">${state}</span></div>
+      <div class="file"><span>${upload.bucket}/${upload.key}</span><br /><span class="small muted">${state}</span></div>
       <div class="actions">
         ${upload.state === 'exists' ? html`${button('Replace', () => uploads.again(upload))}${button('Skip', () => uploads.drop(upload))}` : nothing}
         ${upload.state === 'failed' ? button('Try again', () => uploads.again(upload)) : nothing}
         ${upload.state === 'done' || upload.state === 'exists' ? nothing : button('Cancel', () => uploads.drop(upload))}
       </div>
-      ${upload.state === 'failed' ? html`<p class="small" role="alert">${upload.problem}</p>` : nothing}
+      ${upload.problem ? html`<p class="small" role=${upload.state === 'failed' ? 'alert' : nothing}>${upload.problem}</p>` : nothing}
       ${upload.state === 'sending' ? bar(upload.sent, upload.file.size, name) : nothing}
     </li>`;
   }
 
-  /** @param {import('../interrupted.js').Known} known */
+  /** @param {Known} known */
   missing(known) {
     const name = lastPart(known.key);
     return html`<li>
-      <div class="file"><span title=${known.key}>${name}</span><br /><span class="small muted">Interrupted. Choose the file again to resume.</span></div>
+      <div class="file"><span>${known.bucket}/${known.key}</span><br /><span class="small muted">Interrupted. Choose the file again to resume.</span></div>
       <div class="actions">
         <label class="button quiet">Choose<input type="file" class="sr-only" aria-label="Choose ${name} again" @change=${(/** @type {Event} */ event) => this.resume(known, event)} /></label>
         <button class="button quiet" aria-label="Discard ${name}" @click=${() => this.discard(known)}>Discard</button>
@@ -151,7 +149,7 @@ class UploadsList extends Part {
     </li>`;
   }
 
-  /** @param {import('../interrupted.js').Known} known @param {Event} event */
+  /** @param {Known} known @param {Event} event */
   resume(known, event) {
     const file = /** @type {HTMLInputElement} */ (event.target).files?.[0];
     if (file?.size !== known.size) {
@@ -162,7 +160,7 @@ class UploadsList extends Part {
     uploads.add(known.bucket, [{ file, key: known.key }]);
   }
 
-  /** @param {import('../interrupted.js').Known} known */
+  /** @param {Known} known */
   async discard(known) {
     await interrupted.abandon(known);
     this.lost = this.lost.filter((each) => each !== known);

@@ -1,4 +1,5 @@
 /** Dialogs for creating a user and for showing a new secret key once. */
+
 import { html, nothing } from 'lit';
 import { admin, endpoint } from '../api.js';
 import { CLIENTS } from '../clients.js';
@@ -9,6 +10,7 @@ import { s3 } from '../s3.js';
 import { requireBucket } from '../settings.js';
 import { BUILTIN, pathOf } from '../users.js';
 import { note } from './blocks.js';
+import { BucketChoice } from './bucket-choice.js';
 import { copied, save } from './copy.js';
 import { Dialog } from './dialog.js';
 import { oneOf } from './panel.js';
@@ -27,27 +29,15 @@ import { oneOf } from './panel.js';
 /** @type {[string, string, string][]} */
 const NO_PERMISSIONS = [['none', 'No permissions yet', 'For a user who gets permissions from groups or named policies.']];
 
-/** Creates a user and resolves with the user's first access key, which is null if none was requested. @extends {Dialog<IssuedKey>} */
-export class NewUserDialog extends Dialog {
-  static properties = { name: { state: true }, permissions: { state: true }, bucket: { state: true }, buckets: { state: true } };
+/** Creates a user and resolves with the user's first access key, which is null if none was requested. @extends {BucketChoice<IssuedKey>} */
+export class NewUserDialog extends BucketChoice {
+  static properties = BucketChoice.reactive('name', 'permissions');
 
   heading = 'New user';
   action = 'Create user';
   name = '';
   permissions = 'bucket-write';
-  bucket = '';
   noKey = false;
-  /** @type {string[]} */
-  buckets = [];
-
-  connectedCallback() {
-    super.connectedCallback();
-    void listBuckets()
-      .catch(() => [])
-      .then((all) => {
-        this.buckets = all.map((each) => each.name);
-      });
-  }
 
   get forBucket() {
     return this.permissions.startsWith('bucket-');
@@ -67,26 +57,13 @@ export class NewUserDialog extends Dialog {
       ['bucket-read', 'Read one bucket', ''],
     ];
     return html`<label class="field"><span>Name</span>
-        <input autofocus spellcheck="false" autocapitalize="none" @input=${(/** @type {any} */ event) => {
-          this.name = event.target.value.trim();
-        }} /></label>
+        <input autofocus autocapitalize="none" @input=${this.setter('name', true)} /></label>
       <fieldset><legend>Permissions</legend>
         ${oneOf('permissions', this.permissions, single, choose)}
-        ${
-          this.forBucket
-            ? html`<label class="field indent"><span>Bucket</span>
-                <input list="all-buckets" spellcheck="false" autocapitalize="none" .value=${this.bucket} @input=${(
-                  /** @type {any} */ event,
-                ) => {
-                  this.bucket = event.target.value.trim();
-                }} /><datalist id="all-buckets">${this.buckets.map((name) => html`<option value=${name}></option>`)}</datalist></label>`
-            : nothing
-        }
+        ${this.forBucket ? this.bucketField('indent') : nothing}
         ${oneOf('permissions', this.permissions, [...BUILTIN, ...NO_PERMISSIONS], choose)}
       </fieldset>
-      <label class="choice"><input type="checkbox" @change=${(/** @type {any} */ event) => {
-        this.noKey = event.target.checked;
-      }} />Do not create an access key
+      <label class="choice"><input type="checkbox" @change=${this.setter('noKey')} />Do not create an access key
         <small>For a workload that gets temporary credentials through a trust rule.</small></label>`;
   }
 
@@ -119,7 +96,7 @@ customElements.define('flare-new-user', NewUserDialog);
 
 /** Shows new credentials once, together with a client configuration. */
 export class SecretDialog extends Dialog {
-  static properties = { client: { state: true }, endpoint: { state: true }, region: { state: true } };
+  static properties = Dialog.reactive('client', 'endpoint', 'region');
 
   heading = 'New access key';
   action = '';
@@ -160,11 +137,9 @@ export class SecretDialog extends Dialog {
       <div class="field"><span>Secret key</span>${copied(secretKey, 'Secret key')}</div>
       ${this.issued.expires ? html`<p>The key expires on ${date(this.issued.expires)}.</p>` : nothing}
       <label class="field"><span>Set up a client</span>
-        <select @change=${(/** @type {any} */ event) => {
-          this.client = event.target.value;
-        }}>${Object.entries(CLIENTS).map(([id, { name }]) => html`<option value=${id}>${name}</option>`)}</select></label>
+        <select @change=${this.setter('client')}>${Object.entries(CLIENTS).map(([id, { name }]) => html`<option value=${id}>${name}</option>`)}</select></label>
       <label class="field"><span>S3 endpoint for the client</span>
-        <input spellcheck="false" .value=${this.endpoint} @change=${(/** @type {any} */ event) => {
+        <input .value=${this.endpoint} @change=${(/** @type {any} */ event) => {
           this.endpoint = event.target.value.trim().replace(/\/+$/, '');
         }} /></label>
       ${copied(config, 'Configuration')}

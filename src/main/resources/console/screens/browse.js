@@ -10,7 +10,7 @@ import { keyedList } from '../parts/keyed-list.js';
 import { menuButton } from '../parts/menu.js';
 import { NewFolderDialog } from '../parts/object-dialogs.js';
 import { nothingHere, objectRow, sortedBy, zipAddress, zipButton } from '../parts/object-rows.js';
-import { Part, whenLate } from '../parts/part.js';
+import { Screen, whenLate } from '../parts/part.js';
 import '../parts/path.js';
 import { toast } from '../parts/toast.js';
 import { UndeleteDialog } from '../parts/undelete-dialog.js';
@@ -19,7 +19,7 @@ import { searchNames } from '../search.js';
 import { undelete } from '../undelete.js';
 import { uploads } from '../uploads.js';
 
-/** @typedef {import('../objects.js').Item} Item */
+/** @import { Item } from '../objects.js' */
 
 const TYPING_MILLIS = 200;
 const AGAIN_MILLIS = 3000;
@@ -29,24 +29,12 @@ const NEXT_RELOAD_MILLIS = 2000;
 const FIRST_ROWS = 100;
 
 /** Shows a folder of a bucket. The view state is kept in the URL parameters "find", "within", "page" and "deleted". */
-class Browse extends Part {
-  static properties = {
-    route: { attribute: false },
-    items: { state: true },
-    failure: { state: true },
-    chosen: { state: true },
-    sort: { state: true },
-    over: { state: true },
-    shown: { state: true },
-  };
+class Browse extends Screen {
+  static properties = Screen.reactive('items', 'chosen', 'sort', 'over', 'shown');
 
-  /** @type {import('../routes.js').Route} */
-  route = { screen: 'browse', name: '', path: '', query: {} };
   /** Undefined while loading. @type {Item[] | undefined} */
   items = undefined;
   next = '';
-  /** @type {unknown} */
-  failure = undefined;
   /** The selected keys. @type {Set<string>} */
   chosen = new Set();
   sort = 'name';
@@ -220,7 +208,7 @@ class Browse extends Part {
       <div class="toolbar">
         <div class="find">
           ${icon('search')}
-          <input type="search" aria-label="Find names that begin with" placeholder="Names that begin with…" .value=${query.find ?? ''} @input=${this.find} spellcheck="false" autocapitalize="none" />
+          <input type="search" aria-label="Find names that begin with" placeholder="Names that begin with…" .value=${query.find ?? ''} @input=${this.find} autocapitalize="none" />
         </div>
         ${query.find && !query.deleted && has('search') ? html`<a class="button" href=${this.to({ within: query.find })}>Search within names</a>` : nothing}
         ${query.deleted || query.within ? html`<a class="button" href=${this.to({})}>Show all objects</a>` : nothing}
@@ -241,12 +229,10 @@ class Browse extends Part {
       input.onchange = () => this.upload(picked(input.files));
       input.click();
     };
-    /** @returns {import('../parts/menu.js').Choice[]} */
+    /** @returns {import('../parts/menu.js').Choices} */
     const more = () => [
       { label: 'New folder', icon: 'folder', onAction: () => this.newFolder() },
-      ...(has('zip')
-        ? [{ label: 'Download as ZIP', icon: /** @type {const} */ ('download'), href: zipAddress(bucket, path), download: '' }]
-        : []),
+      has('zip') && { label: 'Download as ZIP', icon: 'download', href: zipAddress(bucket, path), download: '' },
       { label: 'Show deleted objects', icon: 'restore', onAction: () => go(this.to({ deleted: 'yes' })) },
       { label: 'Bucket settings', icon: 'settings', href: link('bucket', bucket) },
     ];

@@ -1,5 +1,5 @@
 import { html, nothing } from 'lit';
-import { admin, me, ServerError, send } from '../api.js';
+import { adminList, me, ServerError, send } from '../api.js';
 import { count, date, number, size } from '../format.js';
 import { listHistories } from '../history.js';
 import { listBuckets } from '../objects.js';
@@ -27,7 +27,7 @@ import { allUsers } from '../users.js';
 
 /** Lists the buckets. Administrators also see their usage. */
 class Buckets extends Part {
-  static properties = { find: { state: true } };
+  static properties = Part.reactive('find');
 
   find = '';
   lazyRows = new LazyRows(this);
@@ -35,10 +35,6 @@ class Buckets extends Part {
   histories = new Poll(this, (signal) => (me().administrator ? listHistories(signal) : []), 15);
   /** @type {Poll<string[]>} */
   publicNames = new Poll(this, async (signal) => (await (await send('public-buckets', { signal })).json()).buckets, 60);
-
-  firstUpdated() {
-    document.title = 'Buckets – Flare';
-  }
 
   async create() {
     const name = await new NewBucketDialog().ask();
@@ -86,7 +82,7 @@ class Buckets extends Part {
       go(link('browse', String(name).trim().toLowerCase()));
     };
     const form = html`<form class="actions" @submit=${submit}>
-      <div><input name="bucket" aria-label="Bucket name" placeholder="Bucket name" required pattern=".*\\S.*" autocapitalize="none" spellcheck="false" /></div>
+      <div><input name="bucket" aria-label="Bucket name" placeholder="Bucket name" required pattern=".*\\S.*" autocapitalize="none" /></div>
       <button class="button">Open</button>
     </form>`;
     const title = denied ? 'You don’t have permission to list buckets' : 'No buckets to show';
@@ -118,10 +114,10 @@ class Buckets extends Part {
       this.histories.now();
     };
     const history = this.histories.value?.find((each) => each.bucket === name && !each.deleted && (each.keepSeconds > 0 || each.bytes > 0));
-    /** @returns {import('../parts/menu.js').Choice[]} */
+    /** @returns {import('../parts/menu.js').Choices} */
     const choices = () => [
       { label: 'Settings', icon: 'settings', href: link('bucket', name) },
-      ...(counted ? [{ label: 'History', icon: /** @type {const} */ ('restore'), href: link('history', name) }] : []),
+      counted && { label: 'History', icon: 'restore', href: link('history', name) },
       { label: 'Empty', icon: 'trash', dangerous: true, onAction: () => void emptyBucket(name).then(again) },
       { label: 'Delete', icon: 'trash', dangerous: true, onAction: () => void deleteBucket(name).then(again) },
     ];
@@ -143,21 +139,9 @@ class Buckets extends Part {
 }
 customElements.define('flare-buckets', Buckets);
 
-/** @param {AbortSignal} signal @returns {Promise<Bucket[]>} */
+/** Lists the buckets with their usage and the names of their owners. The root user has an empty id. @param {AbortSignal} signal */
 async function withSpace(signal) {
-  const all = [];
-  for (let after = ''; ; ) {
-    const page = await admin(`space?limit=10000&after=${encodeURIComponent(after)}`, { signal });
-    all.push(...page.buckets);
-    if (page.next === null) {
-      return withOwners(all, signal);
-    }
-    after = page.next;
-  }
-}
-
-/** Replaces canonical owner ids with user names. The root user has an empty id. @param {Bucket[]} buckets @param {AbortSignal} signal */
-async function withOwners(buckets, signal) {
+  const buckets = await adminList('space?limit=10000&', 'buckets', signal);
   const users = buckets.some((bucket) => bucket.owner) ? await allUsers(signal) : [];
   const names = new Map([['', 'root'], ...users.map((user) => /** @type {const} */ ([user.id, user.name]))]);
   return buckets.map((bucket) => ({ ...bucket, owner: names.get(bucket.owner ?? '') ?? 'a removed user' }));

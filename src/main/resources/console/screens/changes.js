@@ -1,8 +1,8 @@
 import { html, nothing } from 'lit';
 import { ServerError } from '../api.js';
 import { moment, size } from '../format.js';
-import { crumbs, empty, errorNote, heading, note, waiting } from '../parts/blocks.js';
-import { Part, Poll } from '../parts/part.js';
+import { crumbs, empty, errorNote, heading, note, stepsTo, waiting } from '../parts/blocks.js';
+import { Poll, Screen } from '../parts/part.js';
 import { go, link } from '../routes.js';
 import { s3 } from '../s3.js';
 
@@ -28,11 +28,9 @@ const TYPES = {
 };
 
 /** Follows a bucket's change feed through the S3 endpoint, so that the user's permissions and the key's limit apply. */
-class Changes extends Part {
-  static properties = { route: { attribute: false }, paused: { state: true } };
+class Changes extends Screen {
+  static properties = Screen.reactive('paused');
 
-  /** @type {import('../routes.js').Route} */
-  route = { screen: 'changes', name: '', path: '', query: {} };
   paused = false;
   /** The position in the feed, or empty before the first page. */
   cursor = '';
@@ -79,17 +77,13 @@ class Changes extends Part {
 
   render() {
     const { name, query } = this.route;
-    const steps = [
-      { name: 'Buckets', href: link('buckets') },
-      { name, href: link('browse', name) },
-    ];
     const toggle = () => {
       this.paused = !this.paused;
     };
     const select = (/** @type {Record<string, string>} */ more) => go(link('changes', name, '', { ...query, ...more }));
-    return html`${heading(crumbs(steps, 'Changes'), html`<button class="button" @click=${toggle}>${this.paused ? 'Resume' : 'Pause'}</button>`)}
+    return html`${heading(crumbs(stepsTo(name), 'Changes'), html`<button class="button" @click=${toggle}>${this.paused ? 'Resume' : 'Pause'}</button>`)}
       <div class="toolbar">
-        <input class="find" type="search" aria-label="Key prefix" placeholder="Key prefix" spellcheck="false" .value=${query.prefix ?? ''}
+        <input class="find" type="search" aria-label="Key prefix" placeholder="Key prefix" .value=${query.prefix ?? ''}
           @change=${(/** @type {any} */ event) => select({ prefix: event.target.value })} />
         <label class="choice"><input type="checkbox" .checked=${query.after === 'oldest'}
           @change=${(/** @type {any} */ event) => select({ after: event.target.checked ? 'oldest' : '' })} />Include earlier changes</label>

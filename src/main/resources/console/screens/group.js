@@ -4,7 +4,7 @@ import { icon } from '../parts/icon.js';
 import { addButton, attachedRow, attachPolicy, ChooseDialog, listCard, nameLink, row, rowButton } from '../parts/identity.js';
 import { allUsers } from '../users.js';
 
-/** @typedef {import('../users.js').Group} Group */
+/** @import { Group } from '../users.js' */
 
 /** Shows one group with its policies and members. @extends {Detail<Group>} */
 class GroupScreen extends Detail {

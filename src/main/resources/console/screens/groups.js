@@ -13,10 +13,6 @@ import { allGroups, pathOf } from '../users.js';
 class Groups extends Part {
   groups = new Poll(this, allGroups, 30);
 
-  firstUpdated() {
-    document.title = 'Groups – Flare';
-  }
-
   async create() {
     const name = await new NewGroupDialog().ask();
     if (name) {
@@ -56,7 +52,7 @@ customElements.define('flare-groups', Groups);
 
 /** Creates a group and resolves with its name. @extends {Dialog<string>} */
 class NewGroupDialog extends Dialog {
-  static properties = { name: { state: true } };
+  static properties = Dialog.reactive('name');
 
   heading = 'New group';
   action = 'Create group';
@@ -69,9 +65,7 @@ class NewGroupDialog extends Dialog {
 
   content() {
     return html`<label class="field"><span>Name</span>
-      <input autofocus spellcheck="false" autocapitalize="none" @input=${(/** @type {any} */ event) => {
-        this.name = event.target.value.trim();
-      }} /></label>`;
+      <input autofocus autocapitalize="none" @input=${this.setter('name', true)} /></label>`;
   }
 
   async act() {

@@ -2,7 +2,7 @@ import { html, nothing } from 'lit';
 import { me } from '../api.js';
 import { count, duration, sentence, size, TIME_ZONE, zonedMoment } from '../format.js';
 import { getHistory, isActive, listHistories, postHistory } from '../history.js';
-import { crumbs, empty, errorNote, heading, ifMayChange, note, waiting } from '../parts/blocks.js';
+import { crumbs, empty, errorNote, heading, ifMayChange, note, stepsTo, waiting } from '../parts/blocks.js';
 import { deletedBuckets } from '../parts/deleted-buckets.js';
 import { confirm } from '../parts/dialog.js';
 import { ForkDialog, KeepDialog } from '../parts/history-dialogs.js';
@@ -10,12 +10,10 @@ import { historyJobs } from '../parts/history-jobs.js';
 import { RestoreDialog } from '../parts/history-restore.js';
 import { describeChange, timeline } from '../parts/history-timeline.js';
 import { icon } from '../parts/icon.js';
-import { Part, Poll } from '../parts/part.js';
+import { Poll, Screen } from '../parts/part.js';
 import { go, link } from '../routes.js';
 
-/** @typedef {import('../history.js').History} History */
-/** @typedef {import('../history.js').Change} Change */
-/** @typedef {import('../history.js').Job} Job */
+/** @import { Change, History, Job, Scope } from '../history.js' */
 
 const ACTIVE_POLL_SECONDS = 0.5;
 const IDLE_POLL_SECONDS = 5;
@@ -23,11 +21,7 @@ const IDLE_POLL_SECONDS = 5;
 const CHANGES_POLL_SECONDS = 300;
 
 /** Shows a bucket's history. The URL parameter "id" selects a deleted bucket, and "prefix", "group" and "page" select the changes. */
-class HistoryScreen extends Part {
-  static properties = { route: { attribute: false } };
-
-  /** @type {import('../routes.js').Route} */
-  route = { screen: 'history', name: '', path: '', query: {} };
+class HistoryScreen extends Screen {
   /** @type {Poll<{ all: History[], history?: History, jobs: Job[] }>} */
   status = new Poll(this, (signal) => this.loadStatus(signal), IDLE_POLL_SECONDS);
   /** @type {Poll<{ changes: Change[], next?: number } | undefined>} */
@@ -45,7 +39,7 @@ class HistoryScreen extends Part {
     return history?.keepSeconds ? history : undefined;
   }
 
-  /** @returns {import('../history.js').Scope} */
+  /** @returns {Scope} */
   get scope() {
     return { bucket: this.bucket, id: this.status.value?.history?.id, prefix: this.route.query.prefix };
   }
@@ -154,7 +148,7 @@ class HistoryScreen extends Part {
     const { bucket, history } = this;
     const { id } = this.route.query;
     const { value: status, failure } = this.status;
-    const steps = [{ name: 'Buckets', href: link('buckets') }, ...(id ? [] : [{ name: bucket, href: link('browse', bucket) }])];
+    const steps = stepsTo(bucket).slice(0, id ? 1 : 2);
     const refresh = html`<button class="button" @click=${() => this.changes.now()}>Refresh</button>`;
     const actions = html`${history ? html`<button class="button" @click=${this.keep}>Extend history</button>` : nothing}
       ${status && !id ? html`<button class="button" @click=${this.fork}>${icon('copy')}Fork</button>` : nothing}`;
@@ -217,7 +211,7 @@ class HistoryScreen extends Part {
     const { prefix = '', group } = this.route.query;
     return html`<header class="timeline-controls">
       <label class="field"><span>Only keys that begin with</span>
-        <input type="search" placeholder="All keys" spellcheck="false" autocapitalize="none" .value=${prefix}
+        <input type="search" placeholder="All keys" autocapitalize="none" .value=${prefix}
           @change=${(/** @type {any} */ event) => go(this.to({ prefix: event.target.value }))} /></label>
       <label class="choice"><input type="checkbox" .checked=${group === 'none'} @change=${() => go(this.to({ group: group ? '' : 'none' }))} />Show each change</label>
       <form class="actions" @submit=${this.restoreAt}>

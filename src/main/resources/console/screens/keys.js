@@ -8,10 +8,6 @@ import { Part, Poll } from '../parts/part.js';
 class OwnKeys extends Part {
   keys = new Poll(this, async (signal) => (await (await send('keys', { signal })).json()).keys, 30);
 
-  firstUpdated() {
-    document.title = 'My keys – Flare';
-  }
-
   render() {
     const { value, failure } = this.keys;
     return html`${heading('My keys')}
@@ -20,7 +16,7 @@ class OwnKeys extends Part {
         <p class="muted">Create a separate key for each application, so that you can revoke its access individually.</p>
         ${
           value
-            ? html`<flare-keys .keys=${value} path="keys" .mustExpire=${me().login !== 'key'} .inUse=${me().accessKey}></flare-keys>`
+            ? html`<flare-key-list .keys=${value} path="keys" .mustExpire=${me().login !== 'key'} .inUse=${me().accessKey}></flare-key-list>`
             : failure
               ? nothing
               : html`<div class="card pad">${waiting(3)}</div>`
@@ -28,4 +24,4 @@ class OwnKeys extends Part {
       </div>`;
   }
 }
-customElements.define('flare-own-keys', OwnKeys);
+customElements.define('flare-keys', OwnKeys);

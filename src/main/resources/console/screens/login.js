@@ -7,16 +7,9 @@ import { beginLogin, listProviders } from '../sso.js';
 
 /** The login form. Fires "done" after a successful login. */
 class Login extends Part {
-  static properties = {
-    busy: { state: true },
-    failure: { state: true },
-    providers: { state: true },
-    providerFailure: { attribute: false },
-  };
+  static properties = Part.reactive('busy', 'providers', 'providerFailure');
 
   busy = false;
-  /** @type {unknown} */
-  failure = undefined;
   /** @type {import('../sso.js').Provider[]} */
   providers = [];
   /** The reason why a login through a provider failed. @type {unknown} */
@@ -73,15 +66,15 @@ class Login extends Part {
     return html`<form class="login" @submit=${this.submit}>
       <div class="brand"><img src="icon.svg" alt="" />Flare</div>
       <h1>Log in</h1>
-      ${this.providerFailure ? problem(this.providerFailure) : nothing}
+      ${problem(this.providerFailure)}
       ${this.providers.map(
         (provider) =>
           html`<button type="button" class="button primary" ?disabled=${this.busy} @click=${() => this.useProvider(provider)}>Log in with ${provider.label}</button>`,
       )}
       ${this.providers.length > 0 ? html`<p class="hint">Or log in with an access key:</p>` : nothing}
-      <label class="field"><span>Access key</span><input name="access" autocomplete="username" autocapitalize="none" spellcheck="false" required /></label>
+      <label class="field"><span>Access key</span><input name="access" autocomplete="username" autocapitalize="none" required /></label>
       <label class="field"><span>Secret key</span><input name="secret" type="password" autocomplete="current-password" required /></label>
-      ${this.failure ? problem(this.failure) : nothing}
+      ${problem(this.failure)}
       <button class=${this.providers.length > 0 ? 'button' : 'button primary'} ?disabled=${this.busy}>${this.busy ? 'Please wait…' : 'Log in'}</button>
       <p class="hint">Use the same credentials as for S3 clients, either root’s or a user’s.</p>
     </form>`;
@@ -92,7 +85,7 @@ customElements.define('flare-login', Login);
 /** @param {unknown} failure */
 function description(failure) {
   if (failure instanceof ServerError && failure.status === 401) {
-    return 'Invalid or disabled credentials.';
+    return 'Invalid or disabled credentials. If you pasted the secret key, check it for extra spaces.';
   }
   if (failure instanceof ServerError && failure.status === 429) {
     return `Too many attempts. Try again in ${duration(failure.retryAfter || 60)}.`;

@@ -20,10 +20,6 @@ class Nodes extends Part {
   /** Time estimates for the draining nodes, by node id. @type {Map<number, Eta>} */
   #etas = new Map();
 
-  firstUpdated() {
-    document.title = 'Nodes – Flare';
-  }
-
   /** @param {AbortSignal} signal @returns {Promise<any[]>} */
   async load(signal) {
     const nodes = await admin('nodes', { signal });
@@ -108,7 +104,7 @@ class Nodes extends Part {
     return html`<div class="small muted">${number(node.copies)} left${left === null ? '' : `, about ${duration(left)}`}</div>`;
   }
 
-  /** @param {any} node @returns {import('../parts/menu.js').Choice[]} */
+  /** @param {any} node @returns {import('../parts/menu.js').Choices} */
   choices(node) {
     const move = (/** @type {import('../parts/node-dialogs.js').State} */ state) => () =>
       void this.refreshed(new NodeStateDialog().ask({ node, state }));
@@ -122,9 +118,7 @@ class Nodes extends Part {
     return [
       place,
       node.state === 'active' ? drain : use,
-      ...(node.state === 'lost'
-        ? []
-        : [{ label: 'Mark as lost…', icon: /** @type {const} */ ('alert'), dangerous: true, onAction: move('lost') }]),
+      node.state !== 'lost' && { label: 'Mark as lost…', icon: 'alert', dangerous: true, onAction: move('lost') },
       { label: 'Remove…', icon: 'trash', dangerous: true, onAction: move('removed') },
     ];
   }

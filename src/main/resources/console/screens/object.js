@@ -2,26 +2,25 @@ import { html, nothing } from 'lit';
 import { me, ServerError } from '../api.js';
 import { count, date, folderOf, lastPart, size } from '../format.js';
 import { changeMetadata, facts, setTags, tags } from '../metadata.js';
-import { badge, empty, errorNote, heading, note, waiting } from '../parts/blocks.js';
+import { badge, empty, errorNote, fact, heading, note, waiting } from '../parts/blocks.js';
 import { confirmLoss, DeleteDialog } from '../parts/delete-dialog.js';
 import { Dialog } from '../parts/dialog.js';
 import { icon } from '../parts/icon.js';
 import { menuButton } from '../parts/menu.js';
-import { CopyDialog, ShareDialog } from '../parts/object-dialogs.js';
+import { ACL_HINT, CopyDialog, ShareDialog } from '../parts/object-dialogs.js';
 import '../parts/object-lock.js';
 import '../parts/object-preview.js';
 import '../parts/object-versions.js';
 import '../parts/object-where.js';
 import '../parts/pairs.js';
-import { Part } from '../parts/part.js';
+import { Screen } from '../parts/part.js';
 import '../parts/path.js';
 import { toast } from '../parts/toast.js';
 import { go, link } from '../routes.js';
 import { address } from '../s3.js';
 import { CHANGED } from '../writes.js';
 
-/** @typedef {import('../metadata.js').ObjectInfo} ObjectInfo */
-/** @typedef {import('../metadata.js').Pair} Pair */
+/** @import { ObjectInfo, Pair } from '../metadata.js' */
 
 /** @type {Record<string, unknown>} */
 const REPLICATION_BADGES = {
@@ -32,17 +31,13 @@ const REPLICATION_BADGES = {
 };
 
 /** Shows one object: its preview, metadata, versions and actions. */
-class ObjectScreen extends Part {
-  static properties = { route: { attribute: false }, facts: { state: true }, tags: { state: true }, failure: { state: true } };
+class ObjectScreen extends Screen {
+  static properties = Screen.reactive('facts', 'tags');
 
-  /** @type {import('../routes.js').Route} */
-  route = { screen: 'object', name: '', path: '', query: {} };
   /** @type {ObjectInfo | undefined} */
   facts = undefined;
   /** Undefined if the tags could not be read. @type {Pair[] | undefined} */
   tags = undefined;
-  /** @type {unknown} */
-  failure = undefined;
 
   /** @param {Map<string, unknown>} changed */
   willUpdate(changed) {
@@ -142,16 +137,15 @@ class ObjectScreen extends Part {
     if (!known) {
       return html`<div class="card pad">${waiting(5)}</div>`;
     }
-    const row = (/** @type {string} */ name, /** @type {unknown} */ value) => (value ? html`<dt>${name}</dt><dd>${value}</dd>` : nothing);
     const exact = known.size >= 1024 ? html` <span class="muted">(${count(known.size, 'byte')})</span>` : nothing;
     return html`<section class="card" aria-label="About this object">
       <header><h2>About</h2><button class="button quiet" @click=${this.edit}>Edit</button></header>
       <div class="card-body"><dl class="facts">
-        ${row('Size', html`${size(known.size)}${exact}`)} ${row('Type', known.type)} ${row('Last modified', date(known.modified))}
-        ${row('ETag', html`<code>${known.etag.replaceAll('"', '')}</code>`)} ${row('Checksum', known.checksum && html`<code>${known.checksum}</code>`)}
-        ${row('Replication', REPLICATION_BADGES[known.replication])}
-        ${known.metadata.map((pair) => row(pair.name, pair.value))}
-        ${row('Tags', this.tags && this.tags.length > 0 && this.tags.map((tag) => html`${badge(`${tag.name}: ${tag.value}`)} `))}
+        ${fact('Size', html`${size(known.size)}${exact}`)} ${fact('Type', known.type)} ${fact('Last modified', date(known.modified))}
+        ${fact('ETag', html`<code>${known.etag.replaceAll('"', '')}</code>`)} ${fact('Checksum', known.checksum && html`<code>${known.checksum}</code>`)}
+        ${fact('Replication', REPLICATION_BADGES[known.replication])}
+        ${known.metadata.map((pair) => fact(pair.name, pair.value))}
+        ${fact('Tags', this.tags && this.tags.length > 0 && this.tags.map((tag) => html`${badge(`${tag.name}: ${tag.value}`)} `))}
       </dl></div>
     </section>`;
   }
@@ -174,13 +168,13 @@ class MetadataDialog extends Dialog {
   content() {
     const tagFields = this.tags
       ? html`<fieldset class="stack"><legend>Tags</legend><flare-pairs what="tag" .pairs=${this.tags}></flare-pairs></fieldset>`
-      : note('The tags could not be read, so they stay unchanged.', 'warn');
+      : note('The tags could not be read, so they stay unchanged. If the object has tags, saving fails unless you may read them.', 'warn');
     if (this.version) {
       return html`${note('The metadata of an older version cannot be changed. Restore the version first.')} ${tagFields}`;
     }
-    return html`<label class="field"><span>Type</span><input name="type" .defaultValue=${this.facts.type} spellcheck="false" /></label>
+    return html`<label class="field"><span>Type</span><input name="type" .defaultValue=${this.facts.type} /></label>
       <fieldset class="stack"><legend>Metadata</legend><flare-pairs what="metadata" .pairs=${this.facts.metadata}></flare-pairs></fieldset>
-      ${tagFields}`;
+      ${tagFields} ${ACL_HINT}`;
   }
 
   /** @param {string} what */

@@ -13,9 +13,6 @@ import { Part, Poll } from '../parts/part.js';
 import { diskTiles, hasListedDisks, rebuildProgress, recodeProgress } from '../parts/protection.js';
 import { RATES, rates } from '../rates.js';
 
-/** @type {import('../health.js').Concern} */
-const HEALING_PAUSED = { kind: 'warn', title: 'Healing is paused', description: 'Resume it on the Jobs screen.', href: '#/work' };
-
 /** Shows the cluster's health, storage usage, free space and request rates. */
 class Overview extends Part {
   status = new Poll(this, (signal) => admin('status', { signal }), 5);
@@ -23,10 +20,6 @@ class Overview extends Part {
   space = new Poll(this, (signal) => admin('space?limit=10000', { signal }), 30);
   bucketHistories = new Poll(this, listHistories, 30);
   history = new Poll(this, (signal) => (has('figures') ? admin(`figures?since=${anHourAgo()}`, { signal }) : null), 10);
-
-  firstUpdated() {
-    document.title = 'Overview – Flare';
-  }
 
   render() {
     const status = this.status.value && { ...this.status.value, isHealingPaused: this.healing.value?.state === 'paused' };
@@ -46,8 +39,8 @@ class Overview extends Part {
 
   /** @param {any} status */
   state(status) {
-    const found = [...concerns(status), ...(status.isHealingPaused ? [HEALING_PAUSED] : [])];
-    const repairing = repair(status).replace('is waiting', status.isHealingPaused ? 'is paused' : '$&');
+    const found = concerns(status);
+    const repairing = repair(status);
     const worst = found[0]?.kind ?? '';
     const complete = hasStripes(status) ? 'Every object has all of its copies and shards.' : 'Every object has all of its copies.';
     const { title, more } = {

@@ -14,10 +14,6 @@ import { allPolicies, describePolicy } from '../users.js';
 class Policies extends Part {
   policies = new Poll(this, allPolicies, 30);
 
-  firstUpdated() {
-    document.title = 'Policies – Flare';
-  }
-
   async create() {
     const saved = await new PolicyDialog().ask({ heading: 'New policy', action: 'Create policy', collection: 'policies' });
     if (saved) {

@@ -9,7 +9,7 @@ import { PolicyDialog } from '../parts/policy-dialog.js';
 import { pretty } from '../policies.js';
 import { describePolicy } from '../users.js';
 
-/** @typedef {import('../users.js').NamedPolicy} NamedPolicy */
+/** @import { NamedPolicy } from '../users.js' */
 
 /** Shows one policy, and the users and groups that have it. @extends {Detail<NamedPolicy>} */
 class PolicyScreen extends Detail {

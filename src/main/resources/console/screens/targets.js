@@ -7,7 +7,7 @@ import { addTarget, editTarget, removeTarget, testTarget } from '../parts/target
 import { link } from '../routes.js';
 import { allTargets, KINDS, OPTIONS } from '../targets.js';
 
-/** @typedef {import('../targets.js').Target} Target */
+/** @import { Target } from '../targets.js' */
 
 /** Lists the targets of notifications and replication. @extends {EventsScreen<Target[]>} */
 class Targets extends EventsScreen {

@@ -24,7 +24,7 @@ const READER = 'xxxxxxxx-xxxx-xxxx-xxxx-xxxxxxxxxxxx'.replace(/x/g, () => (crypt
 
 /** Shows the S3 requests of all machines as they finish. */
 class Trace extends Part {
-  static properties = { paused: { state: true } };
+  static properties = Part.reactive('paused');
 
   paused = false;
   /** @type {Record<string, string>} */
@@ -36,10 +36,6 @@ class Trace extends Part {
   dropped = 0;
   hasGap = false;
   poll = new Poll(this, (signal) => this.follow(signal), 1);
-
-  firstUpdated() {
-    document.title = 'Trace – Flare';
-  }
 
   /** Returns the machines that cannot be traced. @param {AbortSignal} signal */
   async follow(signal) {
@@ -74,7 +70,7 @@ class Trace extends Part {
     };
     return html`${heading('Trace', html`<button class="button" @click=${toggle}>${this.paused ? 'Resume' : 'Pause'}</button>`)}
       <div class="toolbar">${FILTERS.map(
-        ([name, label]) => html`<input class="find" type="search" aria-label=${label} placeholder=${label} spellcheck="false"
+        ([name, label]) => html`<input class="find" type="search" aria-label=${label} placeholder=${label}
           @change=${(/** @type {any} */ event) => this.setFilter(name, event.target.value)} />`,
       )}</div>
       <div class="stack">

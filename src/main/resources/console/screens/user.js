@@ -2,7 +2,7 @@ import { html, nothing } from 'lit';
 import { admin, me } from '../api.js';
 import { date } from '../format.js';
 import '../parts/access-check.js';
-import { badge, note } from '../parts/blocks.js';
+import { badge, fact, note } from '../parts/blocks.js';
 import { Detail } from '../parts/detail.js';
 import { confirm } from '../parts/dialog.js';
 import { icon } from '../parts/icon.js';
@@ -14,7 +14,7 @@ import { trustCard } from '../parts/trust.js';
 import { readAdmin, writeAdmin } from '../settings.js';
 import { allGroups, pathOf } from '../users.js';
 
-/** @typedef {import('../users.js').User} User */
+/** @import { User } from '../users.js' */
 
 /** Shows one user: access keys, permissions, groups and trust rules. @extends {Detail<User>} */
 class UserScreen extends Detail {
@@ -89,8 +89,8 @@ class UserScreen extends Detail {
   content(user) {
     return html`${user.enabled ? nothing : note('This user is disabled. None of the access keys work.', 'bad')}
       ${user.provider ? note(`This user logs in through ${user.provider}. Each login updates the groups and policies that come from there.`) : nothing}
-      <flare-keys .keys=${user.keys} .path="admin/${this.path('keys')}" .mayDisable=${true} .mustExpire=${user.provider !== null}
-        .inUse=${me().accessKey}></flare-keys>
+      <flare-key-list .keys=${user.keys} .path="admin/${this.path('keys')}" .mayDisable=${true} .mustExpire=${user.provider !== null}
+        .inUse=${me().accessKey}></flare-key-list>
       ${this.permissions(user)} ${this.groups(user)} ${trustCard(user, this.path('trust'), () => this.load())}
       <flare-access-check .user=${user}></flare-access-check>
       ${this.about(user)}`;
@@ -150,7 +150,6 @@ class UserScreen extends Detail {
 
   /** @param {User} user */
   about(user) {
-    const fact = (/** @type {string} */ name, /** @type {unknown} */ value) => (value ? html`<dt>${name}</dt><dd>${value}</dd>` : nothing);
     return html`<section class="card" aria-label="About">
       <header><h2>About</h2></header>
       <div class="card-body"><dl class="facts">

@@ -10,18 +10,14 @@ import { NewUserDialog, SecretDialog } from '../parts/user-dialogs.js';
 import { go, link } from '../routes.js';
 import { allUsers, OWN_KEYS } from '../users.js';
 
-/** @typedef {import('../users.js').User} User */
+/** @import { User } from '../users.js' */
 
 /** Lists all users except root. */
 class Users extends Part {
-  static properties = { find: { state: true } };
+  static properties = Part.reactive('find');
 
   find = '';
   users = new Poll(this, allUsers, 30);
-
-  firstUpdated() {
-    document.title = 'Users – Flare';
-  }
 
   async create() {
     const issued = await new NewUserDialog().ask();

@@ -11,7 +11,7 @@ import { toast } from '../parts/toast.js';
 
 /** Shows the progress of background jobs, with controls to start and pause them. */
 class Work extends Part {
-  static properties = { busy: { state: true } };
+  static properties = Part.reactive('busy');
 
   busy = '';
   status = new Poll(this, (signal) => admin('status', { signal }), 4);
@@ -20,34 +20,17 @@ class Work extends Part {
   lifecycle = new Poll(this, (signal) => admin('lifecycle', { signal }), 8);
   balance = new Poll(this, (signal) => admin('rebalance', { signal }), 8);
 
-  firstUpdated() {
-    document.title = 'Jobs – Flare';
-  }
-
-  /** @param {string} path @param {string} done @param {Poll<any>} shows */
+  /** @param {string} path @param {string | ((result: any) => string)} done @param {Poll<any>} shows */
   async request(path, done, shows) {
     this.busy = path;
     try {
-      await admin(path, { method: 'POST' });
-      toast(done);
+      const result = await admin(path, { method: 'POST' });
+      toast(typeof done === 'string' ? done : done(result));
     } catch (failure) {
       toast(sentence(failure));
     }
     this.busy = '';
     shows.now();
-  }
-
-  async reclaim() {
-    this.busy = 'reclaim';
-    try {
-      const result = await admin('reclaim', { method: 'POST' });
-      const deleted = count(result.copiesDeleted + result.orphansDeleted, 'copy', 'copies');
-      const trash = result.trashBytes > 0 ? ` Freed ${size(result.trashBytes)} from the trash.` : '';
-      toast(result.complete ? `Done: ${deleted} deleted.${trash}` : `${deleted} deleted.${trash} ${result.left.map(sentence).join(' ')}`);
-    } catch (failure) {
-      toast(sentence(failure));
-    }
-    this.busy = '';
   }
 
   render() {
@@ -77,7 +60,7 @@ class Work extends Part {
     return this.job(title, nothing, poll.failure ? errorNote(poll.failure) : waiting(2), nothing);
   }
 
-  /** @param {string} label @param {string} path @param {string} done @param {Poll<any>} shows */
+  /** @param {string} label @param {string} path @param {Parameters<Work['request']>[1]} done @param {Poll<any>} shows */
   button(label, path, done, shows) {
     return ifMayChange(
       html`<button class="button" ?disabled=${this.busy !== ''} @click=${() => this.request(path, done, shows)}>${label}</button>`,
@@ -170,9 +153,7 @@ class Work extends Part {
       'Reclaim space',
       nothing,
       html`<p class="muted">${freed + trash > 0 ? `${size(freed + trash)} from deleted objects will be reclaimed soon.` : 'All space from deleted objects has been reclaimed.'}</p>`,
-      ifMayChange(
-        html`<button class="button" ?disabled=${this.busy !== ''} @click=${this.reclaim}>${this.busy === 'reclaim' ? 'Please wait…' : 'Reclaim now'}</button>`,
-      ),
+      this.button(this.busy === 'reclaim' ? 'Please wait…' : 'Reclaim now', 'reclaim', reclaimed, this.status),
     );
   }
 
@@ -198,6 +179,13 @@ class Work extends Part {
   }
 }
 customElements.define('flare-work', Work);
+
+/** @param {any} result the response of /admin/reclaim */
+function reclaimed(result) {
+  const deleted = count(result.copiesDeleted + result.orphansDeleted, 'copy', 'copies');
+  const trash = result.trashBytes > 0 ? ` Freed ${size(result.trashBytes)} from the trash.` : '';
+  return result.complete ? `Done: ${deleted} deleted.${trash}` : `${deleted} deleted.${trash} ${result.left.map(sentence).join(' ')}`;
+}
 
 /** @param {any} pass the statistics of one scrub pass */
 function findings(pass) {

@@ -26,10 +26,6 @@ const change = (action, name) => admin(`encryption/keys/${action}?${new URLSearc
 class EncryptionKeys extends Part {
   keys = new Poll(this, allKeys, 30);
 
-  firstUpdated() {
-    document.title = 'Encryption keys – Flare';
-  }
-
   async create() {
     await new NewKeyDialog().ask({});
     this.keys.now();
@@ -77,7 +73,7 @@ class EncryptionKeys extends Part {
     });
   }
 }
-customElements.define('flare-encryption-keys', EncryptionKeys);
+customElements.define('flare-encryption', EncryptionKeys);
 
 class NewKeyDialog extends FormDialog {
   heading = 'New encryption key';
