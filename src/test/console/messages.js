@@ -122,3 +122,21 @@ visit('replaces the flags in the result of a target’s test', async (page) => {
   await assertReadable(page.getByRole('dialog').getByText(/not trusted/), /Use the field “Certificate authority”/);
   await server.callAdmin(`targets/${name}`, { method: 'DELETE' });
 });
+
+visit('does not take a proxy’s own page for the result of a copy or a deletion', async (page) => {
+  const bucket = await newBucket({ versions: true });
+  await server.s3('PUT', `${bucket}/a`, 'only copy');
+  await page.route(/\/(moved|.*\?delete)$/, (route) =>
+    route.request().method() === 'HEAD' ? route.fallback() : route.fulfill({ body: '<html>Please log in</html>' }),
+  );
+  const outcome = () => page.getByRole('alert').or(page.locator('body:not(:has(dialog))')).innerText();
+  await open(page, `browse/${bucket}`);
+  await rowAction(page, 'a', 'Rename or move');
+  await page.getByLabel('New path').fill('moved');
+  await submit(page, 'Move');
+  assert.match(await outcome(), /^The response is not from Flare/);
+  await submit(page, 'Cancel');
+  await rowAction(page, 'a', 'Delete');
+  await submit(page, 'Delete 1 object');
+  assert.match(await outcome(), /^The response is not from Flare/);
+});

@@ -112,7 +112,8 @@ visit('manages a named encryption key, and keeps it when an object is renamed', 
   await fetch(`${url}?encryption`, { method: 'DELETE' });
   await page.evaluate(async (bucket) => {
     const app = /** @type {HTMLScriptElement} */ (document.querySelector('script[type=module][src]'));
-    await (await import(new URL('objects.js', app.src).href)).moveObject(bucket, 'old', 'new');
+    const etag = (await fetch(`s3/${bucket}/old`)).headers.get('ETag');
+    await (await import(new URL('writes.js', app.src).href)).moveObject(bucket, { key: 'old', etag }, 'new');
   }, name);
 
   await open(page, 'encryption');

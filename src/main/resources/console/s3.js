@@ -79,16 +79,19 @@ export function s3(method, bucket, key, { query, headers = {}, body = null, sign
       if (error) {
         void noticeStatus(request.status);
         reject(error);
+      } else if (!reads && /<html/i.test(response.text)) {
+        reject(new Error('The response is not from Flare, but from a proxy. Reload the page'));
       } else {
         resolve(response);
       }
     };
     request.onerror = () => reject(new Unreachable(method));
-    request.onabort = () => reject(new DOMException('cancelled', 'AbortError'));
+    const cancel = () => reject(new DOMException('cancelled', 'AbortError'));
+    request.onabort = cancel;
     request.onloadend = () => signal?.removeEventListener('abort', abort);
     signal?.addEventListener('abort', abort);
     if (signal?.aborted) {
-      reject(new DOMException('cancelled', 'AbortError'));
+      cancel();
     } else {
       request.send(body);
     }
@@ -157,12 +160,5 @@ export const ifAllowed = (request) => request.catch((failure) => (failure?.statu
  * @returns {Promise<T>}
  */
 export async function or(request, none) {
-  try {
-    return await request;
-  } catch (failure) {
-    if (failure instanceof ServerError && failure.status === 404 && failure.code !== 'NoSuchBucket') {
-      return none;
-    }
-    throw failure;
-  }
+  return request.catch((failure) => (failure?.status === 404 && failure.code !== 'NoSuchBucket' ? none : Promise.reject(failure)));
 }
