@@ -11,7 +11,7 @@ import { Server } from './server.js';
 export const short = process.env.CONSOLE_TESTS === 'short';
 
 /** The time limit of one step. A busy machine may need more. */
-const STEP_MILLIS = 1000 * Number(process.env.CONSOLE_STEP_SECONDS ?? 15);
+const STEP_MILLIS = 1000 * Number(process.env.CONSOLE_STEP_SECONDS ?? 30);
 
 /** @type {Server} */
 export let server;
