@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after } from 'node:test';
-import { dialogSays, head, read, rowAction, submit, upload } from './store.js';
+import { dialogSays, head, read, rowAction, setVersioning, submit, upload } from './store.js';
 import { choose, newBucket, open, openLoaded, server, visit } from './world.js';
 
 /** @param {import('./world.js').Page} page @param {string} name */
@@ -28,6 +28,26 @@ visit('does not create a bucket that exists', async (page) => {
   await createBucket(page, bucket);
   await dialogSays(page, /already exists/);
   assert.doesNotMatch(await read(`${bucket}?versioning`), /Enabled/);
+});
+
+visit('does not create a folder that clients would resolve to another path', async (page) => {
+  const bucket = await newBucket();
+  await open(page, `browse/${bucket}`);
+  await rowAction(page, 'this folder', 'New folder');
+  await page.getByRole('dialog').getByLabel('Name').fill('a/..');
+  await submit(page, 'Create');
+  await dialogSays(page, /cannot be “\.” or “\.\.”/);
+  assert.doesNotMatch(await read(bucket), /<Key>/);
+});
+
+visit('tells a bucket that never had versioning from a suspended one', async (page) => {
+  const bucket = await newBucket();
+  await openLoaded(page, `bucket/${bucket}`);
+  const panel = page.getByRole('region', { name: 'Versioning' });
+  assert.doesNotMatch(await panel.innerText(), /suspended/i);
+  await setVersioning(bucket, 'Suspended');
+  await page.reload();
+  await panel.getByRole('radio', { name: /Suspended/, checked: true }).waitFor();
 });
 
 visit('moves an object into a folder, and never overwrites a name', async (page) => {

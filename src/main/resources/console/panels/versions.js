@@ -9,7 +9,7 @@ export class Versions extends Panel {
 
   /** @param {Element | undefined} root */
   parse(root) {
-    return text(root, 'Status') || 'Suspended';
+    return text(root, 'Status') || 'Off';
   }
 
   /** @param {string} value */
@@ -20,7 +20,7 @@ export class Versions extends Panel {
   form() {
     return this.radios([
       ['Enabled', 'Enabled', 'Older versions take space until they are deleted.'],
-      ['Suspended', 'Off (suspended)', 'No new versions are kept. Existing versions stay.'],
+      this.stored === 'Off' ? ['Off', 'Off', 'No versions are kept.'] : ['Suspended', 'Suspended', 'Only existing versions are kept.'],
     ]);
   }
 }

@@ -32,6 +32,9 @@ export class NewFolderDialog extends Dialog {
 
   async act() {
     const folder = `${this.path}${this.name.replace(/\/+$/, '')}/`;
+    if (/(^|\/)\.\.?(\/|$)/.test(this.name)) {
+      throw new Error('A folder’s name cannot be “.” or “..”, which many clients take for another path');
+    }
     await confirmLoss({ bucket: this.bucket, items: [{ key: folder }], keeps: (each) => each.latest });
     await putObject(this.bucket, { key: folder }, { body: '', headers: { 'Content-Type': 'application/x-directory' } });
     return folder;

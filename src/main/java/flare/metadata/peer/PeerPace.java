@@ -18,7 +18,7 @@ final class PeerPace {
     private static final int BUSY_ROUNDS = 40;
     /** A settled group is checked this often, because checking it takes a request to every member. */
     private static final Duration SETTLED_PERIOD = Duration.ofSeconds(10);
-    /** How long to wait for a joining machine's next peer before reducing the number of voters. */
+    /** The time to wait for a joining machine's next peer before reducing the number of voters. */
     private static final Duration JOIN_GRACE = Duration.ofSeconds(30);
     /** The minimum time between attempts to move the leader to a metadata directory. */
     private static final Duration TRANSFER_INTERVAL = Duration.ofMinutes(10);

@@ -8,7 +8,7 @@ import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftPeerId;
 
-/** What a {@link MetadataStateMachine} asks and tells the peer that owns it. */
+/** Callbacks from a {@link MetadataStateMachine} to the peer that owns it. */
 interface StateMachineCallbacks {
     /** Called after the Ratis directory is formatted or recovered, before the peer votes. */
     void storageReady() throws IOException;
