@@ -182,7 +182,12 @@ visit('neither publishes nor deletes another bucket of the same name', async (pa
   const bucket = await newBucket();
   await openLoaded(page, `bucket/${bucket}`);
   const panel = page.getByRole('region', { name: 'Permissions' });
-  const recreate = () => server.s3('DELETE', bucket).then(() => server.s3('PUT', bucket));
+  const recreate = async () => {
+    // The page tells the buckets apart by their creation dates, which S3 lists in whole seconds.
+    await page.waitForTimeout(1100);
+    await server.s3('DELETE', bucket);
+    await server.s3('PUT', bucket);
+  };
   await panel.getByRole('radio', { name: /anyone can read objects/ }).check();
   await recreate();
   await press(panel, 'Save');

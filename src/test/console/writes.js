@@ -195,7 +195,7 @@ visit('saves behind a proxy that changes the ETags of compressed responses', asy
   await page.getByRole('heading', { name: 'moved', exact: true }).waitFor();
   await openLoaded(page, `bucket/${bucket}`);
   const panel = page.getByRole('region', { name: 'Versioning' });
-  await panel.getByRole('radio', { name: /^Off/ }).check();
+  await panel.getByRole('radio', { name: /^Suspended/ }).check();
   await panel.getByRole('button', { name: 'Save' }).click();
   await page.getByText('Versioning: saved').waitFor();
 });
