@@ -80,7 +80,7 @@ public final class EncryptionKeyCheck implements Check {
                 : findings;
     }
 
-    /** Returns the finding of {@link #of} about keys that this process lacks. */
+    /** Returns a finding if this process lacks an encryption key. */
     public static Optional<Finding> findMissingKey(State state) {
         List<String> lost = state.missing().stream()
                 .filter(key -> !state.memoryOnly().contains(key))

@@ -44,7 +44,7 @@ interface StateMachineCallbacks {
     /** Called after a change of the state or the leadership, except for a plain session renewal. */
     default void changed() {}
 
-    /** Called after an entry that changed a change log, a subscription or a target. */
+    /** Called after an entry has updated a change log, a subscription or a target. */
     default void changeLogUpdated() {}
 
     /** Returns the {@link ProposerId} of each current voter. */
