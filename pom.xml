@@ -23,8 +23,7 @@
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
     <scala.binary>2.13</scala.binary>
     <pekko.version>1.7.0</pekko.version>
-    <!-- Avoid 1.4.0: its HEAD responses lack Content-Length, which clients use as the object size. -->
-    <pekko-http.version>1.3.0</pekko-http.version>
+    <pekko-http.version>1.4.2</pekko-http.version>
     <ratis.version>3.3.0</ratis.version>
     <!-- Must equal shaded.protobuf.version in the parent POM of Ratis. -->
     <protobuf.version>3.25.9</protobuf.version>
@@ -632,47 +631,6 @@
                 <goals>
                   <goal>makeBom</goal>
                 </goals>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-    <profile>
-      <!-- Has no effect. It keeps the build commands of earlier versions working. -->
-      <id>without-linters</id>
-    </profile>
-    <profile>
-      <!-- Earlier launchers deleted Maven's list of compiled files, so Maven would keep the classes of the former packages. -->
-      <id>remove-stale-classes</id>
-      <activation>
-        <file>
-          <exists>${basedir}/target/classes/flare/io</exists>
-        </file>
-      </activation>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-clean-plugin</artifactId>
-            <version>3.5.0</version>
-            <executions>
-              <execution>
-                <phase>initialize</phase>
-                <goals>
-                  <goal>clean</goal>
-                </goals>
-                <configuration>
-                  <excludeDefaultDirectories>true</excludeDefaultDirectories>
-                  <filesets>
-                    <fileset>
-                      <directory>${project.build.outputDirectory}/flare</directory>
-                    </fileset>
-                    <fileset>
-                      <directory>${project.build.testOutputDirectory}/flare</directory>
-                    </fileset>
-                  </filesets>
-                </configuration>
               </execution>
             </executions>
           </plugin>

@@ -3,29 +3,23 @@ package flare.http.server;
 import flare.http.socket.Listener;
 import flare.http.socket.SocketConnection;
 import flare.http.tls.PortTls;
-import flare.http.tls.TlsStage;
 import flare.telemetry.LogMarkers;
 import flare.util.memory.MemoryBudget;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
-import javax.net.ssl.SSLEngine;
 import org.apache.pekko.Done;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.http.javadsl.Http;
 import org.apache.pekko.http.javadsl.model.AttributeKey;
-import org.apache.pekko.http.javadsl.model.AttributeKeys;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
-import org.apache.pekko.http.javadsl.model.RemoteAddress;
 import org.apache.pekko.http.javadsl.model.headers.Connection;
 import org.apache.pekko.http.javadsl.model.headers.ProductVersion;
 import org.apache.pekko.http.javadsl.model.headers.Server;
@@ -39,8 +33,6 @@ import org.apache.pekko.stream.TLSProtocol.SslTlsInbound;
 import org.apache.pekko.stream.TLSProtocol.SslTlsOutbound;
 import org.apache.pekko.stream.javadsl.BidiFlow;
 import org.apache.pekko.stream.javadsl.Flow;
-import org.apache.pekko.stream.javadsl.Keep;
-import org.apache.pekko.stream.javadsl.RunnableGraph;
 import org.apache.pekko.util.ByteString;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -48,13 +40,9 @@ import scala.jdk.javaapi.DurationConverters;
 
 /**
  * An HTTP server built from Pekko HTTP's parser and renderer. It replaces Pekko's own binding, which cannot insert a
- * {@link RequestGuard} before the parser (see decision 0009). Each connection has these layers:
+ * {@link RequestGuard} before the parser (see decision 0009 and {@link ConnectionGraph}).
  *
- * <pre>
- *   handler ◄─► Http.serverLayer ◄─► IdleTimeout ◄─► RequestGuard ◄─► (TlsStage) ◄─► kill switch ◄─► socket
- * </pre>
- *
- * Settings that affect correctness override the configuration: the raw request target is kept for keys and
+ * <p>Settings that affect correctness override the configuration: the raw request target is kept for keys and
  * signatures, Pekko's body size limit and request timeout are off because routes have their own, and each
  * connection handles one request at a time. Performance is tuned in {@code flare-pekko.conf}.
  */
@@ -148,7 +136,7 @@ public final class HttpServer {
      *
      * @param http the blueprint of Pekko's parser and renderer, which is too expensive to build per connection
      */
-    private record Port(
+    record Port(
             ServerSettings settings,
             BidiFlow<HttpResponse, ByteString, ByteString, HttpRequest, NotUsed> http,
             Optional<? extends PortTls> tls,
@@ -260,7 +248,7 @@ public final class HttpServer {
                     port.limits().maxConnections(),
                     reason));
             try {
-                connectionGraph(port, guard, connection, opened, handler)
+                ConnectionGraph.of(port, guard, connection, opened, handler)
                         .run(materializer)
                         .whenComplete((done, broken) -> opened.onInputEnded(broken == null));
             } catch (RuntimeException e) {
@@ -269,83 +257,6 @@ public final class HttpServer {
                 throw e;
             }
         });
-    }
-
-    /** Builds the stream of one connection. Its materialized value completes when the client closes its side. */
-    private static RunnableGraph<CompletionStage<Done>> connectionGraph(
-            Port port,
-            RequestGuard guard,
-            SocketConnection connection,
-            OpenConnections.Connection opened,
-            Function<HttpRequest, CompletionStage<HttpResponse>> handler) {
-        RequestSequencer sequencer = new RequestSequencer();
-        AtomicReference<Optional<SSLEngine>> engine = new AtomicReference<>(Optional.empty());
-        RemoteAddress client = RemoteAddress.create(connection.remoteAddress());
-        Flow<HttpRequest, HttpResponse, NotUsed> responses = Flow.of(HttpRequest.class)
-                .mapAsync(
-                        1,
-                        request -> sequencer.next(request, () -> {
-                            opened.onRequest();
-                            return handler.apply(
-                                            withTls(LastChunk.required(request), Objects.requireNonNull(engine.get()))
-                                                    .addAttribute(AttributeKeys.remoteAddress, client)
-                                                    .addAttribute(CLIENT_LEFT, opened::isOutputEnded))
-                                    .thenApply(response -> EndlessResponse.resetOnFailure(response, opened::reset))
-                                    .thenApply(response -> {
-                                        opened.onResponse(request, response);
-                                        return port.drain().hasBegun()
-                                                ? response.addHeader(Connection.create("close"))
-                                                : response;
-                                    });
-                        }));
-        IdleTimeout idle = new IdleTimeout(port.limits().idleTimeout(), connection, sequencer::isSending);
-        return port.http()
-                .atop(BidiFlow.fromGraph(idle).atop(layers(port, guard, connection, opened, engine)))
-                .join(connection.flow().watchTermination(Keep.right()), Keep.right())
-                .join(responses);
-    }
-
-    private static BidiFlow<ByteString, ByteString, ByteString, ByteString, NotUsed> layers(
-            Port port,
-            RequestGuard guard,
-            SocketConnection connection,
-            OpenConnections.Connection opened,
-            AtomicReference<Optional<SSLEngine>> engine) {
-        Flow<ByteString, ByteString, NotUsed> inbound = Flow.of(ByteString.class)
-                .via(port.killSwitch().flow())
-                .initialTimeout(
-                        guard.isOverloaded()
-                                ? Admission.REJECTED_SILENCE
-                                : port.limits().firstByteTimeout());
-        // Both directions need the kill switch, because either one may already have completed.
-        Flow<ByteString, ByteString, NotUsed> outbound =
-                opened.outbound().via(port.killSwitch().flow());
-        return port.tls().isPresent()
-                ? guarded(guard)
-                        .atop(BidiFlow.fromGraph(tls(port.tls().get(), port, connection.remoteAddress(), engine)))
-                        .atop(BidiFlow.fromFlows(outbound, inbound))
-                : BidiFlow.fromFlows(outbound, inbound.via(guard));
-    }
-
-    /** @param inUse receives the connection's SSLEngine, and is cleared if the client uses plain HTTP */
-    private static TlsStage tls(
-            PortTls tls, Port port, InetSocketAddress from, AtomicReference<Optional<SSLEngine>> inUse) {
-        SSLEngine engine = tls.engine();
-        inUse.set(Optional.of(engine));
-        Optional<Runnable> plain = tls.isOptional() ? Optional.of(() -> inUse.set(Optional.empty())) : Optional.empty();
-        return new TlsStage(engine, port.timeouts().head(), reason -> tls.onHandshakeFailed(from, reason), plain);
-    }
-
-    private static HttpRequest withTls(HttpRequest request, Optional<SSLEngine> engine) {
-        return engine.map(tls -> request.addAttribute(
-                        TLS_VERSION, tls.getSession().getProtocol().replace("TLSv", "")))
-                .orElse(request)
-                .addAttribute(SECURE, engine.isPresent());
-    }
-
-    private static BidiFlow<ByteString, ByteString, ByteString, ByteString, NotUsed> guarded(RequestGuard guard) {
-        return BidiFlow.fromFlows(
-                Flow.of(ByteString.class), Flow.of(ByteString.class).via(guard));
     }
 
     /**

@@ -105,6 +105,7 @@ final class HttpServerTest {
         }
         return switch (request.getUri().path()) {
             case "/long" -> CompletableFuture.completedFuture(bytes(LONG_BODY));
+            case "/empty" -> CompletableFuture.completedFuture(HttpResponse.create());
             case "/held" ->
                 request.entity()
                         .getDataBytes()
@@ -155,6 +156,19 @@ final class HttpServerTest {
     /** Waits until the server has written its last byte to the socket. */
     private void awaitEndOfOutput() {
         await().until(() -> outputEnded.getAsBoolean());
+    }
+
+    @Test
+    void headHasOneLengthEvenIfItIsZero() throws Exception {
+        HttpServer server = server();
+        try (Socket socket = connect(
+                server,
+                "HEAD /empty HTTP/1.1\r\nHost: x\r\n\r\nHEAD /long HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n")) {
+            assertEquals(
+                    List.of("Content-Length: 0", "Content-Length: " + LONG_BODY),
+                    ascii(socket.getInputStream()).lines().filter(line -> line.startsWith("Content-Length")).toList());
+        }
+        server.stop(LIMIT).toCompletableFuture().join();
     }
 
     @Test
