@@ -12,6 +12,7 @@ import flare.http.token.SteadyClock;
 import flare.node.disks.DataDirRecords;
 import flare.node.disks.DiskState;
 import flare.node.disks.ManagedDisks;
+import flare.node.disks.MountRecord;
 import flare.node.process.Hosts;
 import flare.node.process.Preloader;
 import flare.node.process.ShutdownStack;
@@ -209,6 +210,7 @@ public final class Node implements AutoCloseable {
         if (settings.node().disks().isEmpty()) {
             DataDirRecords.rejectStoreWithDisks(settings);
             DataDirectory.create(settings.node().dataDir());
+            MountRecord.requireMounted(settings);
             return Optional.empty();
         }
         loadRocksLibrary(settings);

@@ -57,8 +57,10 @@ final class ConnectionGraph {
                                     .thenApply(response -> EndlessResponse.resetOnFailure(response, opened::reset))
                                     .thenApply(response -> {
                                         opened.onResponse(request, response);
-HttpResponse sent = EmptyHead.withLength(request, response);
-return port.drain().hasBegun() ? sent.addHeader(Connection.create("close")) : sent;
+                                        HttpResponse sent = EmptyHead.withLength(request, response);
+                                        return port.drain().hasBegun()
+                                                ? sent.addHeader(Connection.create("close"))
+                                                : sent;
                                     });
                         }));
         IdleTimeout idle = new IdleTimeout(port.limits().idleTimeout(), connection, sequencer::isSending);

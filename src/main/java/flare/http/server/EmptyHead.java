@@ -22,7 +22,8 @@ final class EmptyHead extends ModeledCustomHeader {
             return response;
         }
         // This entity has no length, so the header appears once with every version of Pekko. The connection stays open.
-        return response.withEntity(HttpEntities.createCloseDelimited(response.entity().getContentType(), Source.empty()))
+        return response.withEntity(
+                        HttpEntities.createCloseDelimited(response.entity().getContentType(), Source.empty()))
                 .addHeader(new EmptyHead());
     }
 

@@ -166,7 +166,10 @@ final class HttpServerTest {
                 "HEAD /empty HTTP/1.1\r\nHost: x\r\n\r\nHEAD /long HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n")) {
             assertEquals(
                     List.of("Content-Length: 0", "Content-Length: " + LONG_BODY),
-                    ascii(socket.getInputStream()).lines().filter(line -> line.startsWith("Content-Length")).toList());
+                    ascii(socket.getInputStream())
+                            .lines()
+                            .filter(line -> line.startsWith("Content-Length"))
+                            .toList());
         }
         server.stop(LIMIT).toCompletableFuture().join();
     }
