@@ -11,7 +11,6 @@ import flare.admin.json.Survives;
 import flare.admin.json.WorkerStatus;
 import flare.metadata.ClusterState;
 import flare.metadata.Command;
-import flare.metadata.FeatureLevel;
 import flare.metadata.Metadata;
 import flare.metadata.PeerIds;
 import flare.metadata.Query;
@@ -172,11 +171,10 @@ public final class ClusterStatus implements ProcessStatus {
                 || cluster.flatMap(state -> state.settings().coding().scheme()).isPresent();
         int copies = cluster.map(state -> state.settings().wantedCopies()).orElse(1);
         List<WorkerStatus> workers = work.workers();
-        int level = cluster.map(ClusterState::featureLevel).orElse(FeatureLevel.SUPPORTED);
         Survives survives = SurvivalSummary.toJson(stored.survival(), new FailedDisks(nodes, clock).describe());
         SpaceTotals space = SpaceSums.of(stored.space(), nodes, cluster, dataNodes.writeQuorum());
         List<String> warnings = Stream.concat(
-                        warnings(copies, coded, level, nodes, stored.recode())
+                        warnings(copies, coded, nodes, stored.recode())
                                 .filter(warning -> !omitted.contains(warning.kind()))
                                 .map(StatusWarning::text),
                         stored
@@ -237,8 +235,7 @@ public final class ClusterStatus implements ProcessStatus {
     }
 
     /** Returns warnings about risks of data loss and about partial outages. */
-    private Stream<StatusWarning> warnings(
-            int copies, boolean coded, int level, List<NodeStatus> nodes, RecodeStatus recode) {
+    private Stream<StatusWarning> warnings(int copies, boolean coded, List<NodeStatus> nodes, RecodeStatus recode) {
         List<URI> urls = nodes.stream()
                 .filter(node -> !node.wasRemoved())
                 .map(node -> URI.create(node.url()))
@@ -247,7 +244,7 @@ public final class ClusterStatus implements ProcessStatus {
         Optional<String> singleVoter = voters.size() == 1 && voters.stream().allMatch(PeerIds::isLocal)
                 ? Optional.of(SingleVoterRisk.LOCAL_PEER_WARNING)
                 : SingleVoterRisk.risk(voters.size(), copies, coded, urls)
-                        .map(risk -> risk + ". " + SingleVoterRisk.remedy(listedDisks, level));
+                        .map(risk -> risk + ". " + SingleVoterRisk.remedy(listedDisks));
         Optional<String> diskLoss = DiskLossRisk.warning(copies, coded, nodes);
         Stream<String> export = recode.exportNeeded() ? Stream.of(recode.exportWarning()) : Stream.empty();
         return Stream.of(

@@ -4,7 +4,6 @@ import static flare.model.text.Plurals.count;
 
 import flare.admin.json.NodeStatus;
 import flare.metadata.ClusterState;
-import flare.metadata.FeatureLevel;
 import flare.model.ByteSize;
 import flare.model.Fault;
 import flare.model.FlareException;
@@ -35,11 +34,7 @@ public record CodingChange(Optional<CodingChoice> choice, Optional<FailureDomain
      * @param storedBytes the logical size of the data on the data nodes
      */
     CodingPolicy resolve(ClusterState cluster, List<NodeStatus> nodes, long storedBytes) {
-        if (cluster.featureLevel() < FeatureLevel.ERASURE_CODING) {
-            throw conflict("Erasure coding needs feature level " + FeatureLevel.ERASURE_CODING
-                    + ", but the cluster is at level "
-                    + cluster.featureLevel() + ". " + FeatureLevel.HOW_TO_RAISE);
-        }
+
         CodingPolicy current = cluster.settings().coding();
         List<NodeStatus> members = nodes.stream()
                 .filter(node -> !node.wasRemoved() && !node.state().equals("draining"))

@@ -3,9 +3,7 @@ package flare.admin;
 import flare.admin.json.SpaceTotals;
 import flare.admin.json.history.HistoryStatus;
 import flare.admin.json.history.HistoryTotals;
-import flare.metadata.FeatureLevel;
 import flare.metadata.HistoryQuery;
-import flare.metadata.Query;
 import flare.model.BucketId;
 import flare.model.ByteSize;
 import flare.model.history.BucketHistory;
@@ -30,12 +28,7 @@ public record HistoryUsage(List<BucketHistory> histories) {
     private static final double NOTICEABLE_SHARE_OF_FREE = 0.1;
 
     public static CompletableFuture<HistoryUsage> read(MetadataReader reader) {
-        // Below the level, an older server that does not know the query may have to answer it.
-        return reader.read(new Query.GetCluster())
-                .thenCompose(cluster -> cluster.filter(state -> state.featureLevel() >= FeatureLevel.HISTORY)
-                                .isPresent()
-                        ? readAfter(reader, Optional.empty(), new ArrayList<>())
-                        : CompletableFuture.completedFuture(new HistoryUsage(List.of())));
+        return readAfter(reader, Optional.empty(), new ArrayList<>());
     }
 
     private static CompletableFuture<HistoryUsage> readAfter(

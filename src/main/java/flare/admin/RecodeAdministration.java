@@ -5,12 +5,10 @@ import flare.metadata.ClusterSettings;
 import flare.metadata.ClusterState;
 import flare.metadata.Command;
 import flare.metadata.CommitLimit;
-import flare.metadata.FeatureLevel;
 import flare.metadata.Query;
 import flare.metadata.RecodeBackups;
 import flare.metadata.RecodeProgress;
 import flare.metadata.WorkerCursor;
-import flare.model.Fault;
 import flare.model.FlareException;
 import flare.model.layout.Coding;
 import java.util.Optional;
@@ -31,19 +29,9 @@ public final class RecodeAdministration {
         this.reader = reader;
     }
 
-    /** Starts a recode from the beginning. Fails with CONFLICT if the feature level is too low. */
+    /** Starts a recode from the beginning. */
     public CompletionStage<RecodeStatus> start() {
-        return reader.read(new Query.GetCluster()).thenCompose(cluster -> {
-            int level = cluster.map(ClusterState::featureLevel).orElse(1);
-            if (level < FeatureLevel.RECODING) {
-                throw new FlareException(
-                        Fault.CONFLICT,
-                        "Recoding needs feature level " + FeatureLevel.RECODING + ", but the cluster is at level "
-                                + level
-                                + ". " + FeatureLevel.HOW_TO_RAISE);
-            }
-            return control(Command.WorkerAction.START);
-        });
+        return control(Command.WorkerAction.START);
     }
 
     /** Cancels the recode if one is in progress. Recoded objects stay recoded. */

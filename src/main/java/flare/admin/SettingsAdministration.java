@@ -55,17 +55,11 @@ public final class SettingsAdministration {
      * would exceed the number of active nodes, or would be too low for the coding scheme.
      */
     public CompletionStage<Status.Cluster> change(Command.SetClusterSettings change) {
-        return readCluster().thenCompose(cluster -> {
-            // The state machine makes the same check, but only from feature level 7, and erasure coding exists at level
-            // 6.
-            ClusterSettings current = cluster.settings();
-            change.copies().ifPresent(copies -> current.coding().requireEnoughCopies(current.wantedCopies(), copies));
-            return apply(change).thenApply(SettingsAdministration::toJson);
-        });
+        return apply(change).thenApply(SettingsAdministration::toJson);
     }
 
     /**
-     * Changes how new objects are stored. Fails with CONFLICT if the feature level is too low or the nodes cannot hold
+     * Changes how new objects are stored. Fails with CONFLICT if the nodes cannot hold
      * a stripe. A new cluster no longer waits for its configured scheme after {@code coding} has been set.
      * Unless {@code forced} is set, the change also fails if it raises the number of copies and the existing data would
      * then not fit.

@@ -27,7 +27,7 @@ import picocli.CommandLine.Parameters;
             "  flare settings set copies=3                   Also applies to existing data",
             "  flare settings set coding=4+2                 Erasure coding for new objects",
             "  flare settings set strategy=consistent-hash   Triggers a rebalance",
-            "  flare settings set feature-level=12           Finish an upgrade; no rollback"
+            "  flare settings set feature-level=13           Finish an upgrade; no rollback"
         })
 final class SettingsCommand extends CommandGroup {
 

@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 
 /**
  * The commands for targets, change logs and subscriptions (decision 0077). They all need {@link FeatureLevel#CHANGES}. An
@@ -27,7 +28,14 @@ public sealed interface ChangeCommand<R> extends Command.Changes<R> {
      *
      * @param replace false to fail with CONFLICT if a different target has the same name
      */
-    record SetTarget(Target target, boolean replace) implements ChangeCommand<Command.Done> {}
+    record SetTarget(Target target, boolean replace) implements ChangeCommand<Command.Done> {
+        /** Allows all buckets in a cluster whose feature level cannot limit a target to the buckets of root. */
+        public SetTarget forLevel(int featureLevel) {
+            return target.isLimitedToRoot() && featureLevel < FeatureLevel.ROOT_TARGETS
+                    ? new SetTarget(target.withBuckets(Set.of(Target.ALL_BUCKETS)), replace)
+                    : this;
+        }
+    }
 
     /** Fails with NO_SUCH_TARGET, or with IN_USE if a subscription uses the target. */
     record RemoveTarget(TargetName name) implements ChangeCommand<Command.Done> {}

@@ -8,7 +8,7 @@ import java.util.stream.Collectors;
 /**
  * The version of the metadata format that a cluster writes. A command, field or value may be used only after the
  * cluster has reached the level that introduced it. A node stops if it reads a level that it does not support. Command
- * specs, {@link flare.model.BucketInfo.DocumentKind} and {@link flare.model.Fault} declare the level that they need.
+ * specs and {@link flare.model.Fault} declare the level that they need.
  * Increment {@link #SUPPORTED} when you add the first feature of a new level.
  *
  * <p>Level 1 is the format of release 0.1.0. Level 2 adds {@link Command.DrainNode}, {@link Command.RetireCopy},
@@ -31,6 +31,12 @@ public final class FeatureLevel {
     /** The highest level that this release can read and write. */
     public static final int SUPPORTED = 13;
 
+    /**
+     * The lowest level at which this release accepts writes. The start raises a new or older store to it. Lower levels
+     * matter only to the start, and to the state machine, which replays old log entries.
+     */
+    public static final int BASELINE = 12;
+
     /** The level that erasure coding requires. */
     public static final int ERASURE_CODING = 6;
 
@@ -40,23 +46,11 @@ public final class FeatureLevel {
     /** The level that a process requires before it adds Raft peers on its other disks. */
     public static final int LOCAL_PEERS = 7;
 
-    /** The level from which the zone check and the progress of a rebuild are stored. */
-    public static final int PROTECTION_RECORDS = 7;
-
     /** The level from which the state machine refuses fewer copies than the coding scheme needs. */
     public static final int MINIMUM_COPIES = 7;
 
-    /** The level that the access keys of a declaration require. */
-    public static final int DECLARED_KEYS = 8;
-
     /** The level that named policies, groups, key options, trust rules and users from identity providers require. */
     public static final int IDENTITY = 9;
-
-    /** The level that replica writes require, and therefore an import. */
-    public static final int REPLICAS = 10;
-
-    /** The level that change logs require, and therefore targets, notifications, listeners and replication. */
-    public static final int CHANGES = 11;
 
     /** The level from which withdrawn grants, removed users and the serial numbers of access keys are recorded. */
     public static final int REVOCATIONS = 12;
@@ -64,26 +58,8 @@ public final class FeatureLevel {
     /** The level from which the sequencers of events follow the time. */
     public static final int TIME_SEQUENCERS = 12;
 
-    /** The level from which a target can have send limits, a proxy, a session token and virtual hosts. */
-    public static final int CONNECTION_OPTIONS = 12;
-
-    /** The level from which a change of rules can require their revision. */
-    public static final int CONDITIONAL_RULES = 12;
-
-    /** The level from which a delete marker can store the origin of a replicated deletion. */
-    public static final int STAMPED_MARKERS = 12;
-
     /** The level from which a default retention counts from the log time. */
     public static final int RETENTION_FROM_LOG_TIME = 12;
-
-    /** The level that named encryption keys require, and therefore SSE-KMS. */
-    public static final int NAMED_KEYS = 12;
-
-    /** The level that {@link Command.RenameObject} requires. */
-    public static final int RENAMES = 12;
-
-    /** The level that bucket history and forks require. */
-    public static final int HISTORY = 12;
 
     /** The level from which the time of a revocation allows for an identity provider's clock that is ahead. */
     public static final int SKEWED_REVOCATIONS = 13;
@@ -114,6 +90,12 @@ public final class FeatureLevel {
 
     /** The level from which the disks may hold shares in place of the encryption key. */
     public static final int KEY_SHARES = 13;
+
+    /** The level from which a lifecycle rule can keep more versions than S3 allows. */
+    public static final int MANY_KEPT_VERSIONS = 13;
+
+    /** The level that the condition key {@code flare:AllowedByUserPolicy} requires. */
+    public static final int USER_POLICY_KEY = 13;
 
     /** The remedy for a level that is too low. It names the highest level, so that one command enables every feature. */
     public static final String HOW_TO_RAISE =

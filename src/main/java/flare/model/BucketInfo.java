@@ -29,36 +29,29 @@ public record BucketInfo(
         SUSPENDED
     }
 
-    /** The kinds of bucket configuration documents, each with its feature level and maximum size. */
+    /** The kinds of bucket configuration documents, each with its maximum size. A new kind needs a new feature level. */
     public enum DocumentKind {
-        POLICY(1, 20 * 1024),
-        TAGGING(1, 32 * 1024),
-        CORS(1, 64 * 1024),
-        OWNERSHIP_CONTROLS(1, 1024),
-        PUBLIC_ACCESS_BLOCK(1, 1024),
-        ACL(1, 20 * 1024),
-        REQUEST_PAYMENT(1, 1024),
+        POLICY(20 * 1024),
+        TAGGING(32 * 1024),
+        CORS(64 * 1024),
+        OWNERSHIP_CONTROLS(1024),
+        PUBLIC_ACCESS_BLOCK(1024),
+        ACL(20 * 1024),
+        REQUEST_PAYMENT(1024),
         /** While this document exists, the state machine rejects unencrypted objects. */
-        ENCRYPTION(4, 1024),
-        WEBSITE(8, 128 * 1024),
+        ENCRYPTION(1024),
+        WEBSITE(128 * 1024),
         /** The mark of a bucket that is being imported. Without it, the state machine rejects imported versions. */
-        IMPORT(10, 16 * 1024),
+        IMPORT(16 * 1024),
         /** The mark of a bucket whose keys never start with a slash. It is set only when the bucket is created. */
-        NO_LEADING_SLASHES(12, 16),
+        NO_LEADING_SLASHES(16),
         /** Reserved for future kinds of documents. */
-        OTHER(1, 64 * 1024);
+        OTHER(64 * 1024);
 
-        private final int since;
         private final int maxBytes;
 
-        DocumentKind(int since, int maxBytes) {
-            this.since = since;
+        DocumentKind(int maxBytes) {
             this.maxBytes = maxBytes;
-        }
-
-        /** Returns the feature level that introduced this kind. Older versions of Flare cannot read it. */
-        public int since() {
-            return since;
         }
 
         public int maxBytes() {

@@ -1,29 +1,22 @@
 package flare.model;
 
-/** The checksum algorithms of S3, each with the feature level that introduced it. */
+/** The checksum algorithms of S3. The constants are stored by name. A new constant needs a new feature level. */
 public enum ChecksumAlgorithm {
-    CRC32(1, 4),
-    CRC32C(1, 4),
-    CRC64NVME(1, 8),
-    SHA1(1, 20),
-    SHA256(1, 32),
-    SHA512(4, 64),
-    MD5(4, 16),
-    XXHASH64(4, 8),
-    XXHASH3(4, 8),
-    XXHASH128(4, 16);
+    CRC32(4),
+    CRC32C(4),
+    CRC64NVME(8),
+    SHA1(20),
+    SHA256(32),
+    SHA512(64),
+    MD5(16),
+    XXHASH64(8),
+    XXHASH3(8),
+    XXHASH128(16);
 
-    private final int since;
     private final int bytes;
 
-    ChecksumAlgorithm(int since, int bytes) {
-        this.since = since;
+    ChecksumAlgorithm(int bytes) {
         this.bytes = bytes;
-    }
-
-    /** Returns the feature level that introduced this algorithm. Older versions of Flare cannot read it. */
-    public int since() {
-        return since;
     }
 
     public int bytes() {

@@ -64,6 +64,7 @@ final class AdminFactory {
         LocalDisks disks = parts.disks();
         Supplier<List<String>> localReasons = () -> Stream.of(
                         opened.raft().notReadyReasons(),
+                        opened.baseline().waitReason().stream().toList(),
                         disks.packsNotReady(),
                         parts.newStore().notReadyReason().stream().toList())
                 .flatMap(List::stream)

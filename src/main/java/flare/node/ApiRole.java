@@ -109,7 +109,6 @@ final class ApiRole {
         ClusterState state = opened.open(cluster.known(), onFailure);
         Metadata metadata = opened.metadata();
         cluster.learn(state.clusterId());
-        cluster.learnLevel(state.featureLevel());
         local.adoptCluster(state.clusterId());
         boolean isUpgrading = opened.initial().isUpgrading();
         Optional<RootAccount> root = Secrets.root(settings.s3());
@@ -122,6 +121,12 @@ final class ApiRole {
             // Node updates are rejected until these writes commit. Waiting here is faster than a retry.
             Await.done("Recording the start", writes.whenCommitted(), WRITE_WAIT);
         }
+        opened.raiseToBaseline(level -> {
+            // An older version may have revoked tokens during the wait. Lower levels have no logins.
+            if (level >= FeatureLevel.IDENTITY) {
+                users.recordUpgrade(writes);
+            }
+        });
 
         KnownNodes nodes = new KnownNodes(
                 system, settings, metadata, new ConnectedDataNodes(local.nodes(), clients), state.settings());
@@ -136,14 +141,11 @@ final class ApiRole {
         Repair repair = repairFactory
                 .withLeaderWorker(replication::createWorker)
                 .start(local, clients, nodes, objects.rewriter(), audit);
-        nodes.onFeatureLevel(level -> {
-            cluster.learnLevel(level);
-            local.adoptLevel(level);
-            objectsFactory.createDefaultKey(objects.keys(), level);
-        });
+        nodes.onPoll(local::enablePacks);
         nodes.refresh();
 
         objectsFactory.watchKeys(objects.keys());
+        opened.baseline().whenReached().thenRun(() -> objectsFactory.createDefaultKey(objects.keys()));
         settings.s3().rootSecretKeyFile().ifPresent(Secrets::warnOfUnexpectedContent);
         Providers providers = new Providers(
                 settings.oidc(), Clock.systemUTC(), system.dispatchers().lookup(DispatcherSelector.blocking()));

@@ -3,14 +3,12 @@ package flare.node;
 import flare.StartFailedException;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 
-/** The id and feature level of this process's cluster, learned from its data directories or from the metadata. */
+/** The id of this process's cluster, learned from its data directories or from the metadata. */
 final class ClusterIdentity {
 
     private final AtomicReference<UUID> id = new AtomicReference<>();
-    private final AtomicInteger level = new AtomicInteger();
 
     /** Records the cluster id. Throws {@link StartFailedException} if a different one is already known. */
     void learn(UUID cluster) {
@@ -18,15 +16,6 @@ final class ClusterIdentity {
             throw new StartFailedException("The data directories of this process belong to different clusters: "
                     + id.get() + " and " + cluster + ". Check flare.data-dir and flare.data.dirs.");
         }
-    }
-
-    void learnLevel(int featureLevel) {
-        level.accumulateAndGet(featureLevel, Math::max);
-    }
-
-    /** Returns the feature level, or 0 if this process has not read the metadata. */
-    int level() {
-        return level.get();
     }
 
     Optional<UUID> known() {

@@ -55,8 +55,6 @@ import org.apache.pekko.stream.Materializer;
 /** Wires the data nodes of this process, with one chunk store and one port per directory. */
 final class DataRole {
 
-    private static final int PACKS_SINCE = 4;
-
     private static final Duration NOTICE_POLL = Duration.ofMillis(20);
     private static final Duration BIND_LIMIT = Duration.ofSeconds(20);
 
@@ -148,11 +146,11 @@ final class DataRole {
                     system,
                     node,
                     secret,
-                    (id, level) -> {
+                    id -> {
                         node.store().adoptCluster(id);
                         cluster.learn(id);
                         listed.ifPresent(disks -> disks.adoptCluster(id));
-                        adoptLevel(node, level);
+                        node.store().packSmallChunks();
                     },
                     settings.data(),
                     new SteadyClock());
@@ -351,14 +349,8 @@ final class DataRole {
         }
     }
 
-    /** Enables the storage formats of a feature level. Older versions of Flare may then be unable to open the disks. */
-    void adoptLevel(int level) {
-        nodes.values().forEach(node -> adoptLevel(node, level));
-    }
-
-    private static void adoptLevel(LocalDataNode node, int level) {
-        if (level >= PACKS_SINCE) {
-            node.store().packSmallChunks();
-        }
+    /** Enables packs on the disks that lack them, such as new ones. Repeated calls are cheap. */
+    void enablePacks() {
+        nodes.values().forEach(node -> node.store().packSmallChunks());
     }
 }

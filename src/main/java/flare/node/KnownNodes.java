@@ -32,7 +32,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
-import java.util.function.IntConsumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -56,7 +55,7 @@ final class KnownNodes {
     private final ActorPlacement placement;
     private final ActorRef<NodeMapActor.Command> probing;
     private final ActorRef<NodeMapFeed.Command> feed;
-    private volatile IntConsumer levelListener = level -> {};
+    private volatile Runnable pollListener = () -> {};
 
     /** @param initial the initial cluster settings, used until the metadata reports a change */
     KnownNodes(
@@ -85,14 +84,14 @@ final class KnownNodes {
                         settings.health().interval()));
     }
 
-    /** Sets a listener that receives the cluster's feature level after each poll of the metadata. */
-    void onFeatureLevel(IntConsumer listener) {
-        levelListener = listener;
+    /** Sets a listener that runs after each poll of the metadata. */
+    void onPoll(Runnable listener) {
+        pollListener = listener;
     }
 
     private void follow(ClusterState cluster) {
         clusterSettings = cluster.settings();
-        levelListener.accept(cluster.featureLevel());
+        pollListener.run();
     }
 
     /** Polls the metadata now instead of at the next interval. */

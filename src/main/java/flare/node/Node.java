@@ -130,7 +130,7 @@ public final class Node implements AutoCloseable {
         DataNodeClients clients = new DataNodeClients(
                 system,
                 new NodeCredentials(
-                        secret.secret(), cluster::get, settings.data().tokenTtl(), new SteadyClock(), cluster::level),
+                        secret.secret(), cluster::get, settings.data().tokenTtl(), new SteadyClock()),
                 settings.data(),
                 tls.certificate());
         shutdown.add("connections to data nodes", clients);

@@ -6,7 +6,6 @@ import flare.admin.doctor.CheckedDirectory;
 import flare.admin.doctor.EncryptionKeyCheck;
 import flare.admin.doctor.Severity;
 import flare.config.Settings;
-import flare.metadata.FeatureLevel;
 import flare.metadata.Metadata;
 import flare.model.Fault;
 import flare.model.FlareException;
@@ -23,7 +22,6 @@ import flare.util.io.DiskSet;
 import flare.util.memory.MemoryBudget;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.pekko.actor.Cancellable;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.DispatcherSelector;
@@ -47,7 +45,6 @@ final class ObjectsFactory {
     private final OpenedMetadata opened;
     private final ShutdownStack shutdown;
     private final Optional<StaticKeys> staticKeys;
-    private final AtomicBoolean requestedDefaultKey = new AtomicBoolean();
 
     ObjectsFactory(
             ActorSystem<?> system,
@@ -154,11 +151,11 @@ final class ObjectsFactory {
     }
 
     /**
-     * Creates the static key's named key as soon as the feature level allows it. This binds a new store to the static
+     * Creates the static key's named key. This binds a new store to the static
      * key, so that a later start without that key cannot create a key file instead.
      */
-    void createDefaultKey(EncryptionKeys keys, int featureLevel) {
-        if (staticKeys.isEmpty() || featureLevel < FeatureLevel.NAMED_KEYS || requestedDefaultKey.getAndSet(true)) {
+    void createDefaultKey(EncryptionKeys keys) {
+        if (staticKeys.isEmpty()) {
             return;
         }
         String name = staticKeys.get().name();

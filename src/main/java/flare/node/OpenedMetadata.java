@@ -1,6 +1,7 @@
 package flare.node;
 
 import flare.StartFailedException;
+import flare.background.housekeeping.BaselineUpgrade;
 import flare.config.Settings;
 import flare.metadata.ClusterState;
 import flare.metadata.Metadata;
@@ -11,6 +12,7 @@ import flare.metadata.peer.RaftMetadata;
 import flare.metadata.peer.RaftSupervisor;
 import flare.metadata.recovery.RetiredDirectories;
 import flare.node.disks.MetadataDisks;
+import flare.node.process.Await;
 import flare.node.process.ListenPort;
 import flare.node.process.ShutdownStack;
 import flare.node.startup.ClusterInitializer;
@@ -30,6 +32,7 @@ import java.util.OptionalInt;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.Consumer;
+import java.util.function.IntConsumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -46,6 +49,9 @@ final class OpenedMetadata {
     private static final Logger LOG = LoggerFactory.getLogger(OpenedMetadata.class);
     private static final Duration RESERVE_PERIOD = Duration.ofSeconds(1);
 
+    /** The time that the start waits for other machines, in addition to the expiry of a killed process's session. */
+    private static final Duration BASELINE_WAIT = Duration.ofSeconds(30);
+
     private final ActorSystem<?> system;
     private final Settings settings;
     private final Optional<DiskSet> disks;
@@ -58,6 +64,7 @@ final class OpenedMetadata {
     private volatile Supplier<List<String>> directoryProblems = List::of;
     private @Nullable Metadata metadata;
     private ClusterInitializer.@Nullable Result initial;
+    private @Nullable BaselineUpgrade baseline;
 
     OpenedMetadata(
             ActorSystem<?> system,
@@ -99,6 +106,32 @@ final class OpenedMetadata {
         });
         opened.setCluster(state.clusterId());
         return state;
+    }
+
+    /**
+     * Raises a new or older store to the baseline feature level. If that takes long or the disk is full, it continues in
+     * the background, so that the process serves reads and the admin API.
+     *
+     * @param afterWait see {@link BaselineUpgrade}
+     */
+    void raiseToBaseline(IntConsumer afterWait) {
+        baseline = new BaselineUpgrade(
+                metadata(), settings.session(), settings.repair().callTimeout(), afterWait);
+        shutdown.add("feature level", baseline());
+        baseline().start(initial().state().featureLevel());
+        if (!raft().isReadOnly()) {
+            BaselineUpgrade upgrade = baseline();
+            step = () -> upgrade.waitReason()
+                    .map(reason -> "is waiting, because " + reason)
+                    .orElse("is opening its ports");
+            Duration limit = settings.session().expireAfter().plus(BASELINE_WAIT);
+            shutdown.runInterruptibly(() -> Await.done("Raising the feature level", upgrade.whenReached(), limit));
+            setStep("is opening its ports");
+        }
+    }
+
+    BaselineUpgrade baseline() {
+        return Objects.requireNonNull(baseline);
     }
 
     RaftSupervisor raft() {

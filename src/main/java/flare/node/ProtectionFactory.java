@@ -5,7 +5,6 @@ import flare.background.repair.Repair;
 import flare.background.worker.BlockingMetadata;
 import flare.config.Settings;
 import flare.metadata.ClusterSettings;
-import flare.metadata.FeatureLevel;
 import flare.metadata.Query;
 import flare.metadata.WorkerCursor;
 import flare.model.FlareException;
@@ -76,7 +75,7 @@ final class ProtectionFactory {
         if (opened.initial().isFirstStart()
                 || opened.initial().restored()
                 || opened.raft().isReadOnly()
-                || opened.initial().state().featureLevel() < FeatureLevel.LOCAL_PEERS) {
+                || opened.baseline().waitReason().isPresent()) {
             return;
         }
         long startNanos = System.nanoTime();

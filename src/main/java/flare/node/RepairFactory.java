@@ -36,7 +36,7 @@ import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.pattern.Patterns;
 import org.apache.pekko.stream.Materializer;
 
-/** Wires the repair workers of an API node, and starts their coordinator. */
+/** Wires the repair workers of an API node, and starts their coordinator once the store accepts writes. */
 final class RepairFactory {
 
     private static final Duration STOP_LIMIT = Duration.ofSeconds(5);
@@ -90,11 +90,17 @@ final class RepairFactory {
         addHousekeepingWorkers(nodes);
         otherWorkers.add(createDeliveryWorkers());
         shutdown.add("recoding", rewriter::stop);
-        var coordinator = Adapter.toClassic(
-                system.systemActorOf(repair.coordinator(this::createOtherWorkers), "coordinator", Props.empty()));
+        var coordinator = opened.baseline()
+                .whenReached()
+                .thenApply(reached -> Adapter.toClassic(system.systemActorOf(
+                        repair.coordinator(this::createOtherWorkers), "coordinator", Props.empty())))
+                .toCompletableFuture();
         // Stop the workers before the metadata, or every step in flight would be logged as failed.
-        shutdown.add(
-                "background work", () -> Await.stopped(Patterns.gracefulStop(coordinator, STOP_LIMIT), STOP_LIMIT));
+        shutdown.add("background work", () -> {
+            if (!coordinator.cancel(false)) {
+                Await.stopped(Patterns.gracefulStop(coordinator.join(), STOP_LIMIT), STOP_LIMIT);
+            }
+        });
         return repair;
     }
 

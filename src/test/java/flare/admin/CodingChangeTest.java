@@ -92,16 +92,6 @@ class CodingChangeTest {
                 .hasMessageContaining("Set both together");
     }
 
-    @Test
-    void rejectsCodingUntilTheUpgradeIsFinished() {
-        ClusterState older =
-                new ClusterState(new UUID(0, 1), 5, 0, cluster(CodingPolicy.OFF).settings());
-        assertThatThrownBy(() -> coding("2+1").resolve(older, nodes("aaa"), 0))
-                .hasMessageContaining("is at level 5")
-                .hasMessageContaining("'flare settings set feature-level=" + FeatureLevel.SUPPORTED + "'")
-                .hasMessageContaining("cannot roll back");
-    }
-
     private static CodingChange coding(String text) {
         return new CodingChange(Optional.of(CodingChoice.parse(text)), Optional.empty());
     }

@@ -5,10 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.within;
 
 import flare.admin.json.TimeReset;
-import flare.metadata.ClusterSettings;
 import flare.metadata.Command;
-import flare.metadata.FeatureLevel;
-import flare.metadata.InMemoryMetadata;
 import flare.metadata.Metadata;
 import flare.metadata.Query;
 import flare.metadata.state.StoredMetadata;
@@ -84,14 +81,6 @@ class MetadataAdministrationTest {
     void votersWithSlowClocksCannotSetTimeBeforeServerClock() {
         metadata.now = RIGHT.minus(Duration.ofDays(1));
         assertThat(reset(metadata, RIGHT).after()).isEqualTo(RIGHT.toString());
-    }
-
-    @Test
-    void needsFeatureLevel5() {
-        Metadata upgrading =
-                new InMemoryMetadata(new ClusterSettings(1, 65_536, "round-robin"), AHEAD::toEpochMilli, 4);
-        assertThatThrownBy(() -> reset(upgrading, RIGHT))
-                .hasMessageContaining("flare settings set feature-level=" + FeatureLevel.SUPPORTED);
     }
 
     private static TimeReset reset(Metadata metadata, Instant clock) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import flare.metadata.FeatureLevel;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.ConnectException;
@@ -118,7 +119,7 @@ class DeclaredClusterTest {
             assertThat(firstStatus(joiner, "HEAD", "/late", new byte[0])).isEqualTo(200);
             assertThat(Duration.ofNanos(System.nanoTime() - startNanos)).isLessThan(Duration.ofSeconds(30));
             assertThat(Admin.get(old, "/admin/settings").path("featureLevel").asInt())
-                    .isEqualTo(7);
+                    .isEqualTo(FeatureLevel.BASELINE);
         }
     }
 

@@ -35,25 +35,22 @@ final class NewerBuild {
                     "metadata/FeatureLevel.java",
                     "int SUPPORTED = " + FeatureLevel.SUPPORTED + ";",
                     "int SUPPORTED = " + LEVEL + ";"),
-            // One new command without a fallback, and one with a fallback.
+            // A new command.
             new Edit(
                     "metadata/codec/BucketSpecs.java",
-                    "from.getSetVersioning().getEnabled()))",
-                    "from.getSetVersioning().getEnabled())).since(" + LEVEL + ")"),
-            new Edit(
-                    "metadata/codec/CopySpecs.java",
-                    ".since(2)\n                    .withFallback(retire",
-                    ".since(" + LEVEL + ")\n                    .withFallback(retire"),
-            // A new field. The edit replaces the spec's own level, because only the last call of since() applies.
+                    "Operation::getSetVersioning)",
+                    "Operation::getSetVersioning).since(" + LEVEL + ")"),
+            // A new field.
             new Edit(
                     "metadata/codec/ObjectSpecs.java",
-                    "levelWithId(amend.version(), 1)",
-                    "levelWithId(amend.version(), amend.tags().isPresent() ? " + LEVEL + " : 1)"),
+                    "Operation::getAmendVersion)",
+                    "Operation::getAmendVersion).since(amend -> amend.tags().isPresent() ? " + LEVEL + " : 1)"),
             // A new enum value. In this build, documents of the new kind are CORS rules.
+            new Edit("model/BucketInfo.java", "OTHER(64 * 1024);", "OTHER(64 * 1024), NEWER(64 * 1024);"),
             new Edit(
-                    "model/BucketInfo.java",
-                    "OTHER(1, 64 * 1024);",
-                    "OTHER(1, 64 * 1024), NEWER(" + LEVEL + ", 64 * 1024);"),
+                    "metadata/codec/BucketSpecs.java",
+                    "set -> PolicyLevel.of(",
+                    "set -> set.kind() == DocumentKind.NEWER ? " + LEVEL + " : PolicyLevel.of("),
             new Edit(
                     "s3/op/BucketConfigHandlers.java",
                     "DocumentKind.CORS,\n                request",

@@ -9,10 +9,8 @@ import flare.metadata.FeatureLevel;
 import flare.testing.Results;
 import flare.testing.Rounds;
 import flare.testing.Seed;
-import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -46,7 +44,6 @@ class RollingUpgradeTest {
     @Tag("full")
     @Test
     void upgradesThreeMachines() throws Exception {
-        assumeTrue(supportsPeers(older()), "the older build has no --peers");
         upgradeAndRollBack(Topology.threeMachines(directory), " on three machines");
     }
 
@@ -54,11 +51,6 @@ class RollingUpgradeTest {
     @Test
     void upgradesSeparateRoles() throws Exception {
         upgradeAndRollBack(new Topology(directory, 3, 4, 2).set("flare.chunk-size", CHUNK_BYTES), "");
-    }
-
-    private static boolean supportsPeers(String classPath) throws IOException {
-        Path classes = Path.of(classPath.split(File.pathSeparator, -1)[0]);
-        return Files.readString(classes.resolve("application.conf")).contains("FLARE_PEERS");
     }
 
     private void upgradeAndRollBack(Topology topology, String resultSuffix) throws IOException {
@@ -78,7 +70,7 @@ class RollingUpgradeTest {
 
     /**
      * The {@link NewerBuild} has commands, fields, values and faults that would halt the older build. While an older
-     * process runs, they must be rejected or replaced by fallbacks, whichever node leads or receives the request.
+     * process runs, they must be rejected, whichever node leads or receives the request.
      */
     @Tag("full")
     @Test

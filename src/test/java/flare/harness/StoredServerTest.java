@@ -60,30 +60,17 @@ class StoredServerTest {
         }
         long issuedSeconds = GoldenLogins.ISSUED_SECONDS;
         try (Flare flare = start()) {
-            if (level < FeatureLevel.REPLICAS) {
-                new GoldenImport(new GoldenServer(flare.objects())).assertRejected();
-            }
-            if (level < FeatureLevel.CHANGES) {
-                new GoldenEvents(flare.objects(), flare.admin()).assertRejected();
-            }
             assertWhole(flare, level);
             if (level == 11) {
                 // A first login needs a token that was issued after the upgrade.
                 issuedSeconds = Instant.now().getEpochSecond() + 1;
                 logins(flare, issuedSeconds).createUsers();
             }
-            if (level < FeatureLevel.REVOCATIONS) {
-                await().atMost(Duration.ofMinutes(1))
-                        .ignoreExceptionsInstanceOf(IOException.class)
-                        .until(() -> Admin.status(flare.admin())
-                                .path("workers")
-                                .findValuesAsText("name")
-                                .contains("upgrade-time"));
-            }
+
             new GoldenServer(flare.objects()).put("/open/later", "later");
             assertThat(featureLevel(flare))
                     .as("the old version can still be started")
-                    .isEqualTo(level);
+                    .isEqualTo(Math.max(level, FeatureLevel.BASELINE));
             // The request is rejected until the session of the killed older process has expired.
             await().atMost(Duration.ofMinutes(1))
                     .ignoreExceptionsInstanceOf(IOException.class)
@@ -94,10 +81,10 @@ class StoredServerTest {
             assertThat(featureLevel(again)).isEqualTo(FeatureLevel.SUPPORTED);
             assertThat(new GoldenServer(again.objects()).read("/open/later")).isEqualTo("later");
             assertWhole(again, level);
-            if (level < FeatureLevel.REPLICAS) {
+            if (level < 10) {
                 new GoldenImport(new GoldenServer(again.objects())).write();
             }
-            if (level < FeatureLevel.CHANGES) {
+            if (level < 11) {
                 new GoldenEvents(again.objects(), again.admin()).write();
             }
             if (level == 11) {

@@ -144,8 +144,8 @@ public final class InMemoryMetadata implements Metadata {
             int level = state.query(new Query.GetCluster())
                     .map(ClusterState::featureLevel)
                     .orElse(1);
-            return CompletableFuture.completedFuture(
-                    apply(sessionId, CommandSpecs.of(command).allowedAt(level, command)));
+            CommandSpecs.of(command).requireLevel(level, command);
+            return CompletableFuture.completedFuture(apply(sessionId, command));
         } catch (FlareException refusal) {
             return CompletableFuture.failedFuture(refusal);
         }

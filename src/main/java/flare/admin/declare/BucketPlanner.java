@@ -33,7 +33,7 @@ import java.util.stream.Stream;
 final class BucketPlanner {
 
     /**
-     * The settings that use the change log. They are set after the policy, so that a missing target or feature level
+     * The settings that use the change log. They are set after the policy, so that a missing target
      * cannot delay a stricter policy.
      */
     private static final List<BucketSetting> EVENT_SETTINGS =
@@ -191,10 +191,7 @@ final class BucketPlanner {
     private Optional<String> findConflict(BucketSetting setting, String document) {
         if (setting.usesTargets()) {
             return ruleCheck.findConflict(setting, document);
-        } else if (setting == BucketSetting.CHANGES) {
-            return snapshot.requireLevel(FeatureLevel.CHANGES, "Change feeds");
-        } else if (setting == BucketSetting.ENCRYPTION && keyName(document).isPresent()) {
-            return snapshot.requireLevel(FeatureLevel.NAMED_KEYS, "Encryption keys");
+
         } else if (setting != BucketSetting.VERSIONING) {
             return Optional.empty();
         } else if (existing.flatMap(bucket -> bucket.info().lock()).isPresent()) {

@@ -271,7 +271,7 @@ public final class Cluster {
     }
 
     void setTarget(Target target) {
-        await(CommitLimit.submitAdmin(metadata, new ChangeCommand.SetTarget(target, true)));
+        await(CommitLimit.submitAdmin(metadata, new ChangeCommand.SetTarget(target, true).forLevel(featureLevel())));
     }
 
     void addKeyVersion(String name, long version) {

@@ -1,7 +1,6 @@
 package flare.admin.declare;
 
 import flare.config.document.HoconNode;
-import flare.metadata.FeatureLevel;
 import flare.model.encryption.KmsKey;
 import flare.model.encryption.NamedKey;
 import java.util.ArrayList;
@@ -38,19 +37,18 @@ record DeclaredEncryptionKey(String name, Optional<Boolean> enabled, int version
 
     List<Plan.Change> plan(Snapshot current) {
         long existing = current.keys().versions(name);
-        Optional<String> conflict = current.requireLevel(FeatureLevel.NAMED_KEYS, "Encryption keys");
         List<Plan.Change> changes = new ArrayList<>();
         LongStream.rangeClosed(existing + 1, versions)
                 .forEach(version -> changes.add(new Plan.Change(
                         subject(),
                         version == 1 ? "create" : "rotate to version " + version,
                         cluster -> cluster.addKeyVersion(name, version),
-                        conflict)));
+                        Optional.empty())));
         boolean isEnabled = !current.keys().disabled().contains(name);
         if (enabled.orElse(isEnabled) != isEnabled) {
             NamedKey.Action action = isEnabled ? NamedKey.Action.DISABLE : NamedKey.Action.ENABLE;
             changes.add(new Plan.Change(
-                    subject(), action.verb(), cluster -> cluster.changeKey(name, action), conflict, isEnabled));
+                    subject(), action.verb(), cluster -> cluster.changeKey(name, action), Optional.empty(), isEnabled));
         }
         return changes;
     }

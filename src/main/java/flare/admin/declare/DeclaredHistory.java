@@ -1,7 +1,6 @@
 package flare.admin.declare;
 
 import flare.admin.history.HistoryAdministration;
-import flare.metadata.FeatureLevel;
 import flare.metadata.HistoryCommand;
 import flare.model.BucketId;
 import flare.model.BucketName;
@@ -33,9 +32,7 @@ record DeclaredHistory(Duration keep, Optional<Long> maxBytes) {
                         + maxBytes.map(max -> ", up to " + new ByteSize(max).format())
                                 .orElse(""),
                 cluster -> cluster.extendHistory(bucket, this),
-                snapshot.canPurgeHistory()
-                        ? snapshot.requireLevel(FeatureLevel.HISTORY, "History and forks")
-                        : Optional.of(HistoryAdministration.NEEDS_ADMIN_API)));
+                snapshot.canPurgeHistory() ? Optional.empty() : Optional.of(HistoryAdministration.NEEDS_ADMIN_API)));
     }
 
     List<String> warnings(BucketName bucket, Optional<BucketHistory> current, Snapshot snapshot) {

@@ -2,7 +2,6 @@ package flare.admin.declare;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import flare.metadata.FeatureLevel;
 import flare.model.BucketInfo.Document;
 import flare.model.user.Change;
 import flare.model.user.GroupInfo;
@@ -42,7 +41,7 @@ final class GroupPlanner {
         }
         String action = stored == null ? "create" : "replace";
         return Optional.of(
-                new Plan.Change(subject(name), action, cluster -> cluster.putPolicy(name, json), requireLevel()));
+                new Plan.Change(subject(name), action, cluster -> cluster.putPolicy(name, json), Optional.empty()));
     }
 
     private Optional<Plan.Change> planGroup(Declaration.Group group) {
@@ -58,7 +57,7 @@ final class GroupPlanner {
                 subject(group.name()),
                 String.join(", ", actions),
                 cluster -> cluster.putGroup(group.name(), policies),
-                requireLevel().or(() -> missingPolicy(policies)));
+                missingPolicy(policies));
         Change<PolicyName> detached = removals(policies, this::hasDeny);
         String revocation = String.join(", ", describe(detached, "", "detach policy "));
         return Optional.of(
@@ -81,7 +80,7 @@ final class GroupPlanner {
                 UserPlanner.subject(user.name()),
                 describe(policies, groups),
                 cluster -> cluster.changeUser(user.name(), policies, groups),
-                requireLevel().or(() -> missingPolicy(policies)).or(() -> missingGroup(groups)));
+                missingPolicy(policies).or(() -> missingGroup(groups)));
         Change<PolicyName> detached = removals(policies, this::hasDeny);
         Change<GroupName> left = removals(groups, this::hasDeny);
         String revocation = describe(detached, left);
@@ -117,10 +116,6 @@ final class GroupPlanner {
         change.add().forEach(name -> actions.add(adding + name));
         change.remove().forEach(name -> actions.add(removing + name));
         return actions;
-    }
-
-    private Optional<String> requireLevel() {
-        return current.requireLevel(FeatureLevel.IDENTITY, "Groups and named or attached policies");
     }
 
     private Optional<String> missingPolicy(Change<PolicyName> change) {

@@ -1,6 +1,5 @@
 package flare.admin.declare;
 
-import flare.metadata.FeatureLevel;
 import flare.metadata.Query;
 import flare.model.BucketInfo;
 import flare.model.BucketInfo.Document;
@@ -42,14 +41,6 @@ record Snapshot(
         Map<GroupName, GroupInfo> groups,
         List<Target> targets,
         Query.MasterKeys keys) {
-
-    /** Returns a conflict if the cluster is below the level. {@code features} is the plural subject of the message. */
-    Optional<String> requireLevel(int level, String features) {
-        return featureLevel >= level
-                ? Optional.empty()
-                : Optional.of(features + " need feature level " + level + ", but the cluster is at level "
-                        + featureLevel + ". " + FeatureLevel.HOW_TO_RAISE);
-    }
 
     /**
      * @param documents the S3 documents of the declared settings that the bucket has, and of its replication if versioning is declared

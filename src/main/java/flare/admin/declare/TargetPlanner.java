@@ -1,6 +1,5 @@
 package flare.admin.declare;
 
-import flare.metadata.FeatureLevel;
 import flare.model.target.Target;
 import flare.model.target.TargetName;
 import flare.sync.events.send.Senders;
@@ -63,8 +62,7 @@ final class TargetPlanner {
     }
 
     private Plan.Change change(DeclaredTarget entry, String action, Target target) {
-        Optional<String> conflict = current.requireLevel(FeatureLevel.CHANGES, "Targets")
-                .or(() -> Senders.findMissingLibrary(target.kind()));
+        Optional<String> conflict = Senders.findMissingLibrary(target.kind());
         String alias = target.name().equals(entry.name()) ? "" : " as " + target.name();
         return new Plan.Change(entry.subject(), action + alias, cluster -> cluster.setTarget(target), conflict);
     }

@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import flare.admin.doctor.ProviderNameCheck;
 import flare.config.oidc.OidcSettings;
-import flare.metadata.FeatureLevel;
 import flare.model.BucketInfo.Document;
 import flare.model.user.Change;
 import flare.model.user.KeyOptions;
@@ -97,7 +96,7 @@ final class UserPlanner {
                     subject(name),
                     "add " + describe(rule),
                     cluster -> cluster.changeTrustRules(name, Change.adding(List.of(rule))),
-                    current.requireLevel(FeatureLevel.IDENTITY, "Trust rules").or(() -> oidc.trustError(rule))));
+                    oidc.trustError(rule)));
         }
         if (!isEnabled && wantsEnabled) {
             add(name, "enable", cluster -> cluster.enableUser(name, true));
@@ -149,11 +148,8 @@ final class UserPlanner {
             String action = old == null
                     ? "add key "
                     : !hasSameSecret ? "replace the secret of key " : old.declared() ? "update key " : "adopt key ";
-            Optional<String> conflict = keyConflict(name, key.accessKey(), old == null ? count : 0)
-                    .or(() -> hasSameOptions
-                            ? Optional.empty()
-                            : current.requireLevel(FeatureLevel.IDENTITY, "Keys with a name, an expiry or a limit"));
-            // The command without options keeps the stored ones, and also works below feature level 9.
+            Optional<String> conflict = keyConflict(name, key.accessKey(), old == null ? count : 0);
+            // The command without options keeps the stored ones.
             Consumer<Cluster> step = hasSameOptions
                     ? cluster -> cluster.declareKey(name, key.credentials())
                     : cluster -> cluster.declareKey(name, key.credentials(), after);
@@ -202,11 +198,10 @@ final class UserPlanner {
             return Optional.of("The user logs in through an identity provider, so its keys have a maximum lifetime and"
                     + " cannot be declared. Use 'flare user key add', or declare another user");
         }
-        int limit = current.featureLevel() < FeatureLevel.IDENTITY ? UserInfo.LEGACY_MAX_KEYS : UserInfo.MAX_KEYS;
-        if (count > limit) {
-            return Optional.of("The user would have more than " + limit + " keys. Remove one first");
+        if (count > UserInfo.MAX_KEYS) {
+            return Optional.of("The user would have more than " + UserInfo.MAX_KEYS + " keys. Remove one first");
         }
-        return current.requireLevel(FeatureLevel.DECLARED_KEYS, "Declared keys");
+        return Optional.empty();
     }
 
     private void planPolicies(UserName name, Map<PolicyName, String> listed) {

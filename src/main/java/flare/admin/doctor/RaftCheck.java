@@ -1,7 +1,6 @@
 package flare.admin.doctor;
 
 import flare.metadata.ClusterState;
-import flare.metadata.FeatureLevel;
 import flare.metadata.Metadata;
 import flare.metadata.PeerIds;
 import flare.metadata.Query;
@@ -199,8 +198,7 @@ public final class RaftCheck implements Check {
                     "Run API processes with flare.disks on three machines (docs/cluster.md)");
         }
         if (risk.isPresent()) {
-            int level = cluster.map(ClusterState::featureLevel).orElse(FeatureLevel.SUPPORTED);
-            return Finding.warn(NAME, "voters", risk.get(), SingleVoterRisk.remedy(listedDisks, level));
+            return Finding.warn(NAME, "voters", risk.get(), SingleVoterRisk.remedy(listedDisks));
         }
         return voters > 0 && voters % 2 == 0
                 ? Finding.warn(

@@ -1,6 +1,5 @@
 package flare.admin.doctor;
 
-import flare.metadata.FeatureLevel;
 import flare.model.Machine;
 import java.net.URI;
 import java.util.List;
@@ -34,14 +33,8 @@ public final class SingleVoterRisk {
      *
      * @param listedDisks true if this process has {@code flare.disks}
      */
-    public static String remedy(boolean listedDisks, int featureLevel) {
-        if (!listedDisks) {
-            return ADD_PROCESSES;
-        }
-        return featureLevel >= FeatureLevel.LOCAL_PEERS
-                ? ADD_DISKS
-                : ADD_DISKS + ", but only from feature level " + FeatureLevel.LOCAL_PEERS
-                        + ", and the cluster is at level " + featureLevel + ". " + FeatureLevel.HOW_TO_RAISE;
+    public static String remedy(boolean listedDisks) {
+        return listedDisks ? ADD_DISKS : ADD_PROCESSES;
     }
 
     /**

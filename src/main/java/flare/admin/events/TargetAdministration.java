@@ -11,6 +11,7 @@ import flare.metadata.ChangeCommand;
 import flare.metadata.ChangeQuery;
 import flare.metadata.Command;
 import flare.metadata.CommitLimit;
+import flare.metadata.Query;
 import flare.model.Fault;
 import flare.model.FlareException;
 import flare.model.change.Subscription;
@@ -129,9 +130,10 @@ public final class TargetAdministration {
         Senders.findMissingLibrary(target.kind()).ifPresent(reason -> {
             throw new FlareException(Fault.NOT_IMPLEMENTED, "Cannot use the " + target + ": " + reason);
         });
-        return CommitLimit.submitAdmin(
-                        reader.metadata(),
-                        Command.Conditional.of(condition, new ChangeCommand.SetTarget(target, replace)))
+        return reader.read(new Query.GetCluster())
+                .thenApply(cluster -> new ChangeCommand.SetTarget(target, replace)
+                        .forLevel(cluster.orElseThrow().featureLevel()))
+                .thenCompose(set -> CommitLimit.submitAdmin(reader.metadata(), Command.Conditional.of(condition, set)))
                 .thenCompose(done -> show(target.name()));
     }
 

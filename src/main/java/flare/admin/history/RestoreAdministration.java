@@ -120,11 +120,9 @@ public final class RestoreAdministration {
         Histories.Located at = histories.locate(request);
         BucketId id = at.history().id();
         if (at.history().deleted().isEmpty()) {
-            requireLevelForRules(previewQuery(at, request, options));
+            EncryptionRules rules = rulesForLevel(rules(options), previewQuery(at, request, options));
             return start(
-                    id,
-                    new HistoryCommand.StartRestore(
-                            id, at.point(), request.keys(), options.deleteNewer(), rules(options)));
+                    id, new HistoryCommand.StartRestore(id, at.point(), request.keys(), options.deleteNewer(), rules));
         }
         if (histories.read(new Query.FindBucket(request.bucket())).isPresent()) {
             throw new FlareException(Fault.CONFLICT, nameTaken(request.bucket()));
@@ -150,24 +148,33 @@ public final class RestoreAdministration {
     }
 
     private JobStatus startFork(HistoryCommand.StartFork fork) {
-        requireLevelForRules(
+        EncryptionRules rules = rulesForLevel(
+                fork.rules(),
                 after -> new HistoryQuery.PreviewFork(fork.bucket(), fork.point(), fork.keys(), after, fork.rules()));
-        return start(fork.bucket(), fork);
+        return start(
+                fork.bucket(),
+                new HistoryCommand.StartFork(fork.bucket(), fork.point(), fork.keys(), fork.destination(), rules));
     }
 
-    /** Refuses a job that the state machine would run without the bucket's rules, if they matter for any key. */
-    private void requireLevelForRules(Function<byte[], HistoryQuery<HistoryQuery.PreviewPage>> preview) {
-        if (histories.read(new Query.GetCluster()).orElseThrow().featureLevel() < FeatureLevel.DESTINATION_RULES
-                && readPages(preview)
-                        .anyMatch(page -> page.adapts()
-                                || rejectUnreadable(page).stream()
-                                        .anyMatch(key -> key.action() == RestoreAction.REJECT))) {
+    /**
+     * Returns the rules to send. Refuses a job that the state machine would run without the bucket's rules, if they matter
+     * for any key.
+     */
+    private EncryptionRules rulesForLevel(
+            EncryptionRules wanted, Function<byte[], HistoryQuery<HistoryQuery.PreviewPage>> preview) {
+        if (histories.read(new Query.GetCluster()).orElseThrow().featureLevel() >= FeatureLevel.DESTINATION_RULES) {
+            return wanted;
+        }
+        if (readPages(preview)
+                .anyMatch(page -> page.adapts()
+                        || rejectUnreadable(page).stream().anyMatch(key -> key.action() == RestoreAction.REJECT))) {
             throw new FlareException(
                     Fault.CONFLICT,
                     "This job must skip objects that are unreadable or wrongly encrypted, or change their ACL, owner or"
                             + " replication stamp, which needs feature level "
                             + FeatureLevel.DESTINATION_RULES + ". " + FeatureLevel.HOW_TO_RAISE);
         }
+        return EncryptionRules.BUCKET;
     }
 
     private EncryptionRules rules(Options options) {

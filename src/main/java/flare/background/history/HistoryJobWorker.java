@@ -131,10 +131,10 @@ public final class HistoryJobWorker implements Worker {
         if (mustWait(job, checked)) {
             return waitFor(listed, "data nodes that do not respond");
         }
-        if ((page.adapts() || !checked.unreadableVersions().isEmpty())
-                && metadata.read(new Query.GetCluster()).orElseThrow().featureLevel()
-                        < FeatureLevel.DESTINATION_RULES) {
-            return waitFor(listed, "the feature level that can skip or adapt objects. " + FeatureLevel.HOW_TO_RAISE);
+        if (metadata.readLocal(new Query.GetCluster()).orElseThrow().featureLevel() < FeatureLevel.DESTINATION_RULES) {
+            return page.adapts() || !checked.unreadableVersions().isEmpty()
+                    ? waitFor(listed, "the feature level that can skip or adapt objects. " + FeatureLevel.HOW_TO_RAISE)
+                    : Optional.of(new HistoryCommand.ContinueCopy(bucket, job.id(), limit));
         }
         return Optional.of(new HistoryCommand.ContinueCopy(
                 bucket, job.id(), limit, page.next().orElse(new byte[0]), List.copyOf(checked.unreadableVersions())));

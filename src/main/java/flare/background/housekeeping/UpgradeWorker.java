@@ -6,19 +6,15 @@ import flare.metadata.ClusterState;
 import flare.metadata.Command;
 import flare.metadata.FeatureLevel;
 import flare.metadata.Query;
-import flare.metadata.WorkerCursor;
 import flare.model.Fault;
 import flare.model.FlareException;
 import java.time.Duration;
-import java.util.Collections;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -27,9 +23,6 @@ import org.slf4j.LoggerFactory;
  * the configured time. Until then, a downgrade is possible. An operator can finish earlier with
  * {@code flare settings set feature-level=…}. Time is measured on this process's monotonic clock from the moment it
  * became leader.
- *
- * <p>A new cluster that waits for its initial coding scheme gets the level for erasure coding without the delay, because
- * it is not ready until then and has no older version to downgrade to.
  */
 public final class UpgradeWorker implements Worker {
 
@@ -42,11 +35,8 @@ public final class UpgradeWorker implements Worker {
     private final Duration interval;
     private final Duration finishAfter;
     private final LongSupplier nanoTime;
-    /**
-     * For each feature level, the time since which all processes have supported it. The levels' delays run
-     * concurrently, so a cluster that is several levels behind waits only once.
-     */
-    private final Map<Integer, Long> supportedSinceNanos = new HashMap<>();
+    /** The time since which all processes have supported the highest level. */
+    private OptionalLong supportedSinceNanos = OptionalLong.empty();
 
     private long done;
     private String note = "";
@@ -85,76 +75,65 @@ public final class UpgradeWorker implements Worker {
             return new Step.Idle(IDLE_INTERVAL);
         }
         List<Query.SessionInfo> live = metadata.read(new Query.ListSessions()).live();
+        long unsupporting = countUnsupporting(live);
+        if (unsupporting > 0) {
+            supportedSinceNanos = OptionalLong.empty();
+            // A process that was killed and restarted has two live sessions for a while.
+            long supporting = live.stream()
+                    .filter(session -> session.featureLevel() >= FeatureLevel.SUPPORTED)
+                    .map(Query.SessionInfo::process)
+                    .distinct()
+                    .count();
+            note = supporting + " of " + (supporting + unsupporting) + " API processes support feature level "
+                    + FeatureLevel.SUPPORTED;
+            return new Step.Idle(interval);
+        }
         long now = nanoTime.getAsLong();
-        for (int newer = level + 1; newer <= FeatureLevel.SUPPORTED; newer++) {
-            if (countUnsupporting(newer, live) == 0) {
-                supportedSinceNanos.putIfAbsent(newer, now);
-            } else {
-                supportedSinceNanos.remove(newer);
-            }
-        }
-        int immediateUpTo = metadata.isPaused(WorkerCursor.INITIAL_CODING) ? FeatureLevel.ERASURE_CODING : 0;
-        int next = level + 1;
-        while (next <= FeatureLevel.SUPPORTED
-                && raiseIfDue(next, next <= immediateUpTo ? Duration.ZERO : finishAfter, now)) {
-            next++;
-        }
-        if (next <= FeatureLevel.SUPPORTED && note.isEmpty()) {
-            note = describeWait(next, live, now);
+        supportedSinceNanos = OptionalLong.of(supportedSinceNanos.orElse(now));
+        Duration left = finishAfter.minusNanos(now - supportedSinceNanos.getAsLong());
+        if (left.compareTo(Duration.ZERO) > 0) {
+            note = "all API processes support feature level " + FeatureLevel.SUPPORTED
+                    + "; you can roll back for another "
+                    + left.toMinutes()
+                    + " min. To finish the upgrade now and give up the rollback, run 'flare settings set feature-level="
+                    + FeatureLevel.SUPPORTED + "'";
+        } else {
+            raiseFrom(level);
         }
         return new Step.Idle(interval);
     }
 
-    /** Counts the processes that don't support the level, including stopped voters whose level is unknown. */
-    private long countUnsupporting(int level, List<Query.SessionInfo> live) {
-        long older =
-                live.stream().filter(session -> session.featureLevel() < level).count();
+    /** Counts the processes that don't support the highest level, including stopped voters whose level is unknown. */
+    private long countUnsupporting(List<Query.SessionInfo> live) {
+        long older = live.stream()
+                .filter(session -> session.featureLevel() < FeatureLevel.SUPPORTED)
+                .count();
         return Math.max(
-                older, FeatureLevel.votersWithout(level, voters.get(), live).size());
+                older,
+                FeatureLevel.votersWithout(FeatureLevel.SUPPORTED, voters.get(), live)
+                        .size());
     }
 
-    private boolean raiseIfDue(int level, Duration delay, long now) {
-        Long since = supportedSinceNanos.get(level);
-        return since != null && now - since >= delay.toNanos() && raise(level, delay);
-    }
-
-    private String describeWait(int level, List<Query.SessionInfo> live, long now) {
-        Long since = supportedSinceNanos.get(level);
-        if (since == null) {
-            // A process that was killed and restarted has two live sessions for a while.
-            Set<String> supporting = live.stream()
-                    .filter(session -> session.featureLevel() >= level)
-                    .map(Query.SessionInfo::process)
-                    .collect(Collectors.toSet());
-            return supporting.size() + " of " + (supporting.size() + countUnsupporting(level, live))
-                    + " API processes support feature level " + level;
-        }
-        int highest = Collections.max(supportedSinceNanos.keySet());
-        return "all API processes support feature level " + highest + "; you can roll back for another "
-                + finishAfter.minusNanos(now - since).toMinutes()
-                + " min. To finish the upgrade now and give up the rollback, run 'flare settings set feature-level="
-                + highest + "'";
-    }
-
-    private boolean raise(int next, Duration delay) {
+    private void raiseFrom(int level) {
         try {
-            metadata.submit(new Command.RaiseFeatureLevel(next));
-            if (!delay.isZero()) {
-                LOG.info(
-                        "Raised the cluster's feature level to {}. Flare versions that do not support this "
-                                + "level can no longer start.",
-                        next);
+            for (int next = level + 1; next <= FeatureLevel.SUPPORTED; next++) {
+                metadata.submit(new Command.RaiseFeatureLevel(next));
+                done++;
             }
-            done++;
-            return true;
         } catch (FlareException e) {
             if (e.fault() != Fault.CONFLICT) {
                 throw e;
             }
             // An older process joined in the meantime, or an operator already raised the level. Check again later.
-            supportedSinceNanos.remove(next);
+            supportedSinceNanos = OptionalLong.empty();
             note = String.valueOf(e.getMessage());
-            return false;
+            return;
+        }
+        if (!finishAfter.isZero()) {
+            LOG.info(
+                    "Raised the cluster's feature level to {}. Flare versions that do not support this "
+                            + "level can no longer start.",
+                    FeatureLevel.SUPPORTED);
         }
     }
 

@@ -14,7 +14,6 @@ import flare.cli.common.CommandFailedException;
 import flare.cli.common.ExitCode;
 import flare.cli.common.Text;
 import flare.cli.user.UserImport;
-import flare.metadata.FeatureLevel;
 import flare.model.Fault;
 import flare.model.FlareException;
 import flare.model.encryption.NamedKey;
@@ -37,7 +36,6 @@ final class AdminTarget implements TargetAdmin {
     private final @Nullable String userSource;
     private final Map<String, SpaceStatus.BucketSpace> buckets = new HashMap<>();
     private final Set<String> keyNames = new HashSet<>();
-    private boolean supportsTargets;
 
     AdminTarget(AdminConnection server, String sourceAccessKey, @Nullable String userSource) {
         this.server = server;
@@ -45,22 +43,13 @@ final class AdminTarget implements TargetAdmin {
         this.userSource = userSource;
     }
 
-    void requireFeatureLevel() {
+    void requireMetadata() {
         Status status = server.fetch("/admin/status", Status.class);
-        Status.Cluster cluster = status.cluster();
-        if (cluster == null) {
+        if (status.cluster() == null) {
             throw new CommandFailedException(
                     ExitCode.FAILURE,
                     "The server at " + server.url() + " is not ready: "
                             + Objects.requireNonNullElse(status.problem(), "it cannot read the metadata"));
-        }
-        supportsTargets = cluster.featureLevel() >= FeatureLevel.CHANGES;
-        if (cluster.featureLevel() < FeatureLevel.REPLICAS) {
-            throw new CommandFailedException(
-                    ExitCode.FAILURE,
-                    "An import needs feature level " + FeatureLevel.REPLICAS + ", but the cluster has level "
-                            + cluster.featureLevel() + ". Upgrade all servers, and run 'flare settings set"
-                            + " feature-level=" + FeatureLevel.REPLICAS + "'.");
         }
     }
 
@@ -89,9 +78,7 @@ final class AdminTarget implements TargetAdmin {
 
     @Override
     public List<TargetStatus> listTargets() {
-        return supportsTargets
-                ? server.fetch("/admin/targets", TargetList.class).targets()
-                : List.of();
+        return server.fetch("/admin/targets", TargetList.class).targets();
     }
 
     @Override

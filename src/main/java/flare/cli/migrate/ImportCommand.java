@@ -182,7 +182,7 @@ public final class ImportCommand implements Callable<Integer> {
         Optional<S3Client.Credentials> rootCredentials = variables.root();
         AdminTarget admin =
                 new AdminTarget(server, sourceCredentials.accessKey().text(), userSource);
-        admin.requireFeatureLevel();
+        admin.requireMetadata();
         S3Client source = client(new S3Client.Connection(
                 sourceEndpoint,
                 Optional.of(sourceCredentials),

@@ -12,7 +12,7 @@ public interface TargetAdmin {
 
     Set<String> listBuckets();
 
-    /** Returns the notification and replication targets. A cluster at an older feature level has none. */
+    /** Returns the notification and replication targets. */
     List<TargetStatus> listTargets();
 
     /** Returns the number of object bytes that still fit, or empty if the server does not know it yet. */

@@ -23,9 +23,8 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.ObjIntConsumer;
-import java.util.regex.Pattern;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.http.javadsl.model.HttpHeader;
 import org.apache.pekko.http.javadsl.model.HttpMethod;
@@ -69,26 +68,23 @@ public final class DataNodeServer {
     /** The longest accepted token lifetime, in multiples of {@code token-ttl}. The margin allows for clock skew. */
     private static final int MAX_TTL_FACTOR = 2;
 
-    private static final Pattern FEATURE_LEVEL = Pattern.compile("[0-9]{1,6}");
-
     private final ActorSystem<?> system;
     private final DataNode node;
     private final ClusterSecret secret;
-    private final ObjIntConsumer<UUID> adoptCluster;
+    private final Consumer<UUID> adoptCluster;
     private final DataSettings settings;
     private final Clock clock;
 
     /**
-     * @param adoptCluster receives the cluster id and feature level (0 if unknown) of each authenticated request. It
-     *     durably assigns a new node to that cluster, or throws {@link DataNodeException} if the node is in another
-     *     cluster.
+     * @param adoptCluster receives the cluster id of each authenticated request. It durably assigns a new node to that
+     *     cluster, or throws {@link DataNodeException} if the node is in another cluster.
      * @param clock the monotonic clock for token expiry
      */
     public DataNodeServer(
             ActorSystem<?> system,
             DataNode node,
             ClusterSecret secret,
-            ObjIntConsumer<UUID> adoptCluster,
+            Consumer<UUID> adoptCluster,
             DataSettings settings,
             Clock clock) {
         this.system = system;
@@ -235,16 +231,9 @@ public final class DataNodeServer {
             throw new NodeRequestException(NodeError.TOKEN_REFUSED, String.valueOf(e.getMessage()));
         }
         try {
-            adoptCluster.accept(cluster, featureLevel(request));
+            adoptCluster.accept(cluster);
         } catch (DataNodeException e) {
             throw new NodeRequestException(NodeError.FOREIGN_CLUSTER, String.valueOf(e.getMessage()));
         }
-    }
-
-    /** Returns the caller's feature level, or 0 for older versions that do not send it. */
-    private static int featureLevel(HttpRequest request) {
-        String level =
-                request.getHeader(NodeWire.FEATURE_LEVEL).map(HttpHeader::value).orElse("0");
-        return FEATURE_LEVEL.matcher(level).matches() ? Integer.parseInt(level) : 0;
     }
 }

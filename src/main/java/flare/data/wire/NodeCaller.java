@@ -9,7 +9,6 @@ import flare.http.token.NodeToken;
 import flare.model.FlareException;
 import java.net.URI;
 import java.time.Duration;
-import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -121,13 +120,9 @@ final class NodeCaller {
 
     private CompletionStage<HttpRequest> signed(NodeCall call, HttpRequest request) {
         return clock.offsetMillis(() -> identifiedHealth().thenApply(HealthResponse::offsetMillis))
-                .thenApply(offset -> request.addHeaders(List.of(
-                        RawHeader.create(
-                                NodeToken.HEADER,
-                                credentials.token(new NodeToken.Call(call.method(), call.target(), uuid), offset)),
-                        RawHeader.create(
-                                NodeWire.FEATURE_LEVEL,
-                                Integer.toString(credentials.featureLevel().getAsInt())))));
+                .thenApply(offset -> request.addHeader(RawHeader.create(
+                        NodeToken.HEADER,
+                        credentials.token(new NodeToken.Call(call.method(), call.target(), uuid), offset))));
     }
 
     /** Retries once after a stale connection and once after a rejected token. A restart of the node can cause both. */

@@ -41,9 +41,6 @@ final class NodeWire {
     /** The node's monotonic clock for token expiry, in milliseconds. Sent with each {@code /health} response. */
     static final String TOKEN_CLOCK = "Flare-Token-Clock";
 
-    /** The cluster's feature level, sent with each request. It tells the node which on-disk formats it may use. */
-    static final String FEATURE_LEVEL = "Flare-Feature-Level";
-
     private static final JsonMapper JSON = JsonMapper.builder()
             .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
             .build();

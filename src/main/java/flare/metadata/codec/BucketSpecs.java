@@ -12,9 +12,6 @@ import flare.metadata.wire.SettingRefValue;
 import flare.model.BucketInfo.Document;
 import flare.model.BucketInfo.DocumentKind;
 import flare.model.BucketName;
-import flare.model.Fault;
-import flare.model.FlareException;
-import flare.model.encryption.BucketEncryption;
 import flare.model.setting.SettingCondition;
 import flare.model.setting.SettingRef;
 import java.util.EnumMap;
@@ -33,18 +30,16 @@ final class BucketSpecs {
                             BucketSpecs::write,
                             BucketSpecs::read)
                     .checked(BucketSpecs::check)
-                    .since(BucketSpecs::level)
+                    .since(create -> PolicyLevel.of(
+                            Optional.ofNullable(create.documents().get(DocumentKind.POLICY))))
                     .with(Trait.GROWS),
             CommandSpec.of(Command.DeleteBucket.class, Operation::getDeleteBucket),
             CommandSpec.of(Command.SetVersioning.class, Operation::getSetVersioning),
-            CommandSpec.of(Command.SetObjectLock.class, Operation::getSetObjectLock)
-                    .since(3),
-            CommandSpec.of(Command.SetQuota.class, Operation::getSetQuota).since(3),
+            CommandSpec.of(Command.SetObjectLock.class, Operation::getSetObjectLock),
+            CommandSpec.of(Command.SetQuota.class, Operation::getSetQuota),
             CommandSpec.of(Command.SetDocument.class, Operation::getSetDocument)
                     .checked(set -> set.document().ifPresent(document -> check(set.kind(), document)))
-                    .since(set -> set.document()
-                            .map(document -> level(set.kind(), document))
-                            .orElse(set.kind().since())),
+                    .since(set -> PolicyLevel.of(set.document().filter(document -> set.kind() == DocumentKind.POLICY))),
             CommandSpec.of(Command.Conditional.class, Operation::getConditional, BucketSpecs::write, BucketSpecs::read)
                     .checked(conditional ->
                             CommandSpecs.of(conditional.command()).check(conditional.command()))
@@ -53,35 +48,6 @@ final class BucketSpecs {
                             CommandSpecs.of(conditional.command()).level(conditional.command()))));
 
     private BucketSpecs() {}
-
-    private static int level(Command.CreateBucket create) {
-        int ofDocuments = create.documents().entrySet().stream()
-                .mapToInt(entry -> level(entry.getKey(), entry.getValue()))
-                .max()
-                .orElse(1);
-        return Math.max(ofDocuments, create.objectLock() ? 3 : 1);
-    }
-
-    /** A setting that blocks SSE-C needs feature level 5, because a level 4 server would store but not enforce it. */
-    private static int level(DocumentKind kind, Document document) {
-        if (kind == DocumentKind.POLICY) {
-            return PolicyLevel.of(document);
-        }
-        if (kind == DocumentKind.ENCRYPTION && usesKms(document)) {
-            return FeatureLevel.NAMED_KEYS;
-        }
-        boolean blocksCustomerKeys =
-                kind == DocumentKind.ENCRYPTION && BucketEncryption.blocksCustomerKeys(document.bytes());
-        return blocksCustomerKeys ? 5 : kind.since();
-    }
-
-    private static boolean usesKms(Document encryption) {
-        try {
-            return BucketEncryption.kmsKey(encryption.bytes()).isPresent();
-        } catch (IllegalArgumentException e) {
-            throw new FlareException(Fault.INVALID_ARGUMENT, "Invalid encryption configuration: " + e.getMessage());
-        }
-    }
 
     private static CreateBucketOrder write(Command.CreateBucket create) {
         CreateBucketOrder.Builder message = CreateBucketOrder.newBuilder()

@@ -18,56 +18,38 @@ import flare.model.target.Target;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
-import java.util.OptionalLong;
 import java.util.Set;
-import java.util.function.Function;
-import org.apache.ratis.thirdparty.com.google.protobuf.Message;
 
 /**
  * Specs of the {@link ChangeCommand}s. Only new rules are rejected on a nearly full disk. The other commands are needed to
  * deliver and trim a backlog, which frees space.
  */
 final class ChangeSpecs {
-    /** Older nodes would send without these options, and would drop them when they update the target. */
-    private static final List<String> CONNECTION_OPTIONS =
-            List.of("timeout", "concurrency", "use-proxy", "session-token", "virtual-hosts", "kms-key-id");
 
     static final List<CommandSpec<?, ?>> ALL = List.of(
-            spec(ChangeCommand.SetTarget.class, Operation::getSetTarget)
-                    .since(ChangeSpecs::levelOf)
-                    .withFallback(set -> set.target().isLimitedToRoot()
-                            ? new ChangeCommand.SetTarget(
-                                    set.target().withBuckets(Set.of(Target.ALL_BUCKETS)), set.replace())
-                            : set)
+            CommandSpec.of(ChangeCommand.SetTarget.class, Operation::getSetTarget)
+                    .since(set -> set.target().isLimitedToRoot() ? FeatureLevel.ROOT_TARGETS : FeatureLevel.BASELINE)
                     .checked(ChangeSpecs::check),
-            spec(ChangeCommand.RemoveTarget.class, Operation::getRemoveTarget),
-            spec(ChangeCommand.SetRules.class, Operation::getSetRules)
+            CommandSpec.of(ChangeCommand.RemoveTarget.class, Operation::getRemoveTarget),
+            CommandSpec.of(ChangeCommand.SetRules.class, Operation::getSetRules)
                     .checked(ChangeSpecs::check)
-                    .since(set -> levelWith(set.expectedRevision()))
-                    .withFallback(set -> new ChangeCommand.SetRules(
-                            set.bucket(), set.purpose(), set.document(), set.destinations(), set.narrowing()))
                     .with(Trait.GROWS),
-            spec(ChangeCommand.RemoveRules.class, Operation::getRemoveRules)
-                    .since(remove -> levelWith(remove.expectedRevision()))
-                    .withFallback(remove -> new ChangeCommand.RemoveRules(remove.bucket(), remove.purpose())),
+            CommandSpec.of(ChangeCommand.RemoveRules.class, Operation::getRemoveRules),
             CommandSpec.of(ChangeCommand.SetFeed.class, Operation::getSetFeed, ChangeSpecs::write, ChangeSpecs::read)
-                    .since(FeatureLevel.CHANGES)
                     .checked(set -> set.retention().ifPresent(ChangeSpecs::checkRetention)),
-            spec(ChangeCommand.WatchBucket.class, Operation::getWatchBucket),
-            spec(ChangeCommand.PauseSubscription.class, Operation::getPauseSubscription),
-            spec(ChangeCommand.SkipChanges.class, Operation::getSkipChanges),
-            spec(ChangeCommand.AcknowledgeLoss.class, Operation::getAcknowledgeLoss),
-            spec(ChangeCommand.RequestScan.class, Operation::getRequestScan).checked(ChangeSpecs::check),
-            spec(ChangeCommand.AdvanceSubscriptions.class, Operation::getAdvanceSubscriptions)
+            CommandSpec.of(ChangeCommand.WatchBucket.class, Operation::getWatchBucket),
+            CommandSpec.of(ChangeCommand.PauseSubscription.class, Operation::getPauseSubscription),
+            CommandSpec.of(ChangeCommand.SkipChanges.class, Operation::getSkipChanges),
+            CommandSpec.of(ChangeCommand.AcknowledgeLoss.class, Operation::getAcknowledgeLoss),
+            CommandSpec.of(ChangeCommand.RequestScan.class, Operation::getRequestScan)
                     .checked(ChangeSpecs::check),
-            spec(ChangeCommand.TrimChanges.class, Operation::getTrimChanges).checked(ChangeSpecs::check),
+            CommandSpec.of(ChangeCommand.AdvanceSubscriptions.class, Operation::getAdvanceSubscriptions)
+                    .checked(ChangeSpecs::check),
+            CommandSpec.of(ChangeCommand.TrimChanges.class, Operation::getTrimChanges)
+                    .checked(ChangeSpecs::check),
             withCause());
 
     private ChangeSpecs() {}
-
-    private static <R, C extends Command<R>> CommandSpec<R, C> spec(Class<C> type, Function<Operation, Message> field) {
-        return CommandSpec.of(type, field).since(FeatureLevel.CHANGES);
-    }
 
     @SuppressWarnings("unchecked") // The spec never uses the result type of the wrapped command.
     private static CommandSpec<Object, ChangeCommand.WithCause<Object>> withCause() {
@@ -76,10 +58,8 @@ final class ChangeSpecs {
                 .since(with -> Math.max(
                         with.cause().announcedVersion().isPresent()
                                 ? VersionAnnouncement.FEATURE_LEVEL
-                                : FeatureLevel.CHANGES,
+                                : FeatureLevel.BASELINE,
                         CommandSpecs.of(with.command()).level(with.command())))
-                .withFallback(with -> new ChangeCommand.WithCause<>(
-                        with.cause(), CommandSpecs.of(with.command()).allowedAt(FeatureLevel.CHANGES, with.command())))
                 .checked(ChangeSpecs::check);
     }
 
@@ -106,20 +86,6 @@ final class ChangeSpecs {
     private static ChangeCommand.SetFeed read(SetFeedOrder set) throws MalformedEntryException {
         return new ChangeCommand.SetFeed(
                 Field.bucket(set.getBucket()), ChangeCodec.decodeRetention(set.getRetentionMillis()));
-    }
-
-    private static int levelOf(ChangeCommand.SetTarget set) {
-        if (set.target().isLimitedToRoot()) {
-            return FeatureLevel.ROOT_TARGETS;
-        }
-        boolean hasConnectionOption = CONNECTION_OPTIONS.stream()
-                .anyMatch(key -> set.target().options().containsKey(key)
-                        || set.target().secrets().containsKey(key));
-        return hasConnectionOption ? FeatureLevel.CONNECTION_OPTIONS : FeatureLevel.CHANGES;
-    }
-
-    private static int levelWith(OptionalLong expectedRevision) {
-        return expectedRevision.isPresent() ? FeatureLevel.CONDITIONAL_RULES : FeatureLevel.CHANGES;
     }
 
     private static void check(ChangeCommand.WithCause<?> with) {

@@ -4,11 +4,9 @@ import flare.config.ObjectSettings;
 import flare.config.PlacementSettings.Strategy;
 import flare.metadata.ClusterSettings;
 import flare.metadata.Command;
-import flare.metadata.FeatureLevel;
 import flare.metadata.codec.CommandSpec.Trait;
 import flare.metadata.wire.Operation;
 import flare.model.TimeGaps;
-import flare.model.layout.CodingPolicy;
 import java.util.List;
 
 /** The {@link CommandSpec}s (encoding and validation) of the cluster-wide commands. */
@@ -17,15 +15,16 @@ final class ClusterSpecs {
     static final List<CommandSpec<?, ?>> ALL = List.of(
             CommandSpec.of(Command.InitCluster.class, Operation::getInitCluster)
                     .checked(init -> settings(init.settings()))
-                    .since(init -> init.settings().coding().equals(CodingPolicy.OFF) ? 1 : FeatureLevel.ERASURE_CODING)
+                    .neededByStart()
                     .with(Trait.WITHOUT_SESSION),
             CommandSpec.of(Command.RaiseFeatureLevel.class, Operation::getRaiseFeatureLevel)
+                    .neededByStart()
                     .with(Trait.ALONE),
-            CommandSpec.of(Command.ResetTime.class, Operation::getResetTime).since(5),
+            CommandSpec.of(Command.ResetTime.class, Operation::getResetTime),
             CommandSpec.of(Command.ConfirmTime.class, Operation::getConfirmTime).since(TimeGaps.FEATURE_LEVEL),
             CommandSpec.of(Command.SetClusterSettings.class, Operation::getSetClusterSettings)
                     .checked(ClusterSpecs::check),
-            CommandSpec.of(Command.SetCoding.class, Operation::getSetCoding).since(FeatureLevel.ERASURE_CODING));
+            CommandSpec.of(Command.SetCoding.class, Operation::getSetCoding));
 
     private ClusterSpecs() {}
 

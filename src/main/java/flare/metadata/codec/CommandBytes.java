@@ -6,7 +6,7 @@ import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 /**
  * An encoded command. It is kept so that retries do not encode the command again.
  *
- * @param level the lowest feature level that can read the command
+ * @param level the feature level that the command needs
  */
 public record CommandBytes(int level, ByteString bytes) {
 

@@ -10,7 +10,6 @@ import flare.model.FlareException;
 import java.io.IOException;
 import java.util.EnumSet;
 import java.util.Locale;
-import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -78,26 +77,19 @@ public final class CommandSpec<R, C extends Command<R>> {
     private final Encoding<C> encoding;
     private final Consumer<C> check;
     private final ToIntFunction<C> level;
-    private final Optional<Function<C, Command<R>>> fallback;
     private final Set<Trait> traits;
 
     private CommandSpec(
-            Class<C> type,
-            Encoding<C> encoding,
-            Consumer<C> check,
-            ToIntFunction<C> level,
-            Optional<Function<C, Command<R>>> fallback,
-            Set<Trait> traits) {
+            Class<C> type, Encoding<C> encoding, Consumer<C> check, ToIntFunction<C> level, Set<Trait> traits) {
         this.type = type;
         this.encoding = encoding;
         this.check = check;
         this.level = level;
-        this.fallback = fallback;
         this.traits = traits;
     }
 
     /**
-     * Creates a spec with feature level 1, no validation and no traits. A {@link RecordMapper} encodes the command.
+     * Creates a spec with the baseline feature level, no validation and no traits. A {@link RecordMapper} encodes the command.
      *
      * @param field the getter of the field that is named after the command. {@link Operation#getField} would load the
      *     classes of all commands.
@@ -117,12 +109,12 @@ public final class CommandSpec<R, C extends Command<R>> {
         CommandCase wireCase =
                 CommandCase.valueOf(RecordMapper.fieldName(type.getSimpleName()).toUpperCase(Locale.ROOT));
         Encoding<C> encoding = new Encoding<>(wireCase, writer, from -> reader.decode(field.apply(from)));
-        return new CommandSpec<>(type, encoding, any -> {}, any -> 1, Optional.empty(), EnumSet.noneOf(Trait.class));
+        return new CommandSpec<>(type, encoding, any -> {}, any -> FeatureLevel.BASELINE, EnumSet.noneOf(Trait.class));
     }
 
     /** Sets the validator, which throws {@link FlareException} for a command that is invalid in every state. */
     CommandSpec<R, C> checked(Consumer<C> validator) {
-        return new CommandSpec<>(type, encoding, validator, level, fallback, traits);
+        return new CommandSpec<>(type, encoding, validator, level, traits);
     }
 
     CommandSpec<R, C> since(int featureLevel) {
@@ -131,16 +123,19 @@ public final class CommandSpec<R, C extends Command<R>> {
 
     /** Sets a function that computes the required feature level, for commands that gained fields or values later. */
     CommandSpec<R, C> since(ToIntFunction<C> featureLevel) {
-        return new CommandSpec<>(type, encoding, check, featureLevel, fallback, traits);
+        return new CommandSpec<>(type, encoding, check, featureLevel, traits);
     }
 
-    /** Sets the command to use instead in a cluster whose feature level is too low. */
-    CommandSpec<R, C> withFallback(Function<C, Command<R>> command) {
-        return new CommandSpec<>(type, encoding, check, level, Optional.of(command), traits);
+    /**
+     * Allows the command below {@link FeatureLevel#BASELINE}, because the start needs it to raise the level. Every
+     * released version must be able to read it.
+     */
+    CommandSpec<R, C> neededByStart() {
+        return since(1);
     }
 
     CommandSpec<R, C> with(Trait first, Trait... others) {
-        return new CommandSpec<>(type, encoding, check, level, fallback, EnumSet.of(first, others));
+        return new CommandSpec<>(type, encoding, check, level, EnumSet.of(first, others));
     }
 
     Class<C> type() {
@@ -160,26 +155,18 @@ public final class CommandSpec<R, C extends Command<R>> {
         check.accept(type.cast(command));
     }
 
-    /** Returns the lowest feature level that supports the command and its content. */
+    /** Returns the feature level from which the command may be proposed with its content. */
     public int level(Command<?> command) {
         return level.applyAsInt(type.cast(command));
     }
 
-    /**
-     * Returns the command, or its fallback if the cluster's feature level is too low. Throws {@link FlareException}
-     * with NOT_IMPLEMENTED if the cluster supports neither.
-     */
-    public Command<R> allowedAt(int clusterLevel, Command<R> command) {
-        if (level(command) <= clusterLevel) {
-            return command;
-        }
-        Command<R> replacement =
-                fallback.map(replacing -> replacing.apply(type.cast(command))).orElse(command);
-        // The fallback can also be too new for the cluster.
-        int needed = CommandSpecs.of(replacement).level(replacement);
+    /** Throws {@link FlareException} if the cluster's level is too low, because an unknown command stops an older peer. */
+    public void requireLevel(int clusterLevel, Command<?> command) {
+        int needed = level(command);
         if (needed <= clusterLevel) {
-            return replacement;
+            return;
         }
+
         throw new FlareException(
                 Fault.NOT_IMPLEMENTED,
                 type.getSimpleName() + " needs feature level " + needed + ", but the cluster is at level "

@@ -1,7 +1,6 @@
 package flare.metadata.codec;
 
 import flare.metadata.Command.NewContent;
-import flare.metadata.FeatureLevel;
 import flare.metadata.wire.NewBlobValue;
 import flare.metadata.wire.UuidValue;
 import java.util.function.Consumer;
@@ -26,14 +25,6 @@ final class ContentCodec {
         } else if (content instanceof NewContent.Blob blob) {
             setBlob.accept(ValueCodec.encode(blob));
         }
-    }
-
-    /** Returns the feature level that the layout of the content requires. */
-    static int level(NewContent content) {
-        if (content instanceof NewContent.Encrypted encrypted) {
-            return level(encrypted.stored());
-        }
-        return content instanceof NewContent.Blob blob && blob.isCoded() ? FeatureLevel.ERASURE_CODING : 1;
     }
 
     /** Decodes the content from the three fields. An absent field is passed as null. */

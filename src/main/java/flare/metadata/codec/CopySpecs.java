@@ -1,11 +1,9 @@
 package flare.metadata.codec;
 
 import flare.metadata.Command;
-import flare.metadata.FeatureLevel;
 import flare.metadata.codec.CommandSpec.Trait;
 import flare.metadata.wire.Operation;
 import java.util.List;
-import java.util.OptionalLong;
 
 /** Specs of the commands that reclaim, repair and move the copies of chunks. */
 final class CopySpecs {
@@ -25,16 +23,11 @@ final class CopySpecs {
             CommandSpec.of(Command.PlanCopy.class, Operation::getPlanCopy),
             CommandSpec.of(Command.CommitCopy.class, Operation::getCommitCopy),
             CommandSpec.of(Command.AbandonCopy.class, Operation::getAbandonCopy),
-            CommandSpec.of(Command.DropCopy.class, Operation::getDropCopy)
-                    .since(drop -> drop.checkedAt().isPresent() ? 2 : 1)
-                    .withFallback(drop -> new Command.DropCopy(drop.chunk(), drop.node(), OptionalLong.empty())),
-            CommandSpec.of(Command.RetireCopy.class, Operation::getRetireCopy)
-                    .since(2)
-                    .withFallback(retire -> new Command.DropCopy(retire.chunk(), retire.node(), OptionalLong.empty())),
+            CommandSpec.of(Command.DropCopy.class, Operation::getDropCopy),
+            CommandSpec.of(Command.RetireCopy.class, Operation::getRetireCopy),
             CommandSpec.of(Command.DropShard.class, Operation::getDropShard)
                     .checked(drop ->
-                            CommandCheck.rows("verified shards", drop.verified().size()))
-                    .since(FeatureLevel.ERASURE_CODING),
+                            CommandCheck.rows("verified shards", drop.verified().size())),
             CommandSpec.of(Command.AlignChunks.class, Operation::getAlignChunks)
                     .checked(align -> CommandCheck.rows("chunks", align.chunks().size())));
 

@@ -1,6 +1,5 @@
 package flare.metadata.codec;
 
-import flare.metadata.Command;
 import flare.metadata.FeatureLevel;
 import flare.metadata.IdentityCommand;
 import flare.metadata.codec.CommandSpec.Trait;
@@ -25,10 +24,8 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Function;
 import java.util.stream.Stream;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
-import org.apache.ratis.thirdparty.com.google.protobuf.Message;
 
 /** Specs of the {@link IdentityCommand}s. */
 final class IdentitySpecs {
@@ -37,71 +34,45 @@ final class IdentitySpecs {
     private static final int MAX_CHANGED = 128;
 
     static final List<CommandSpec<?, ?>> ALL = List.of(
-            spec(IdentityCommand.PutPolicy.class, Operation::getPutPolicy)
-                    .since(put -> Math.max(FeatureLevel.IDENTITY, PolicyLevel.of(put.document())))
+            CommandSpec.of(IdentityCommand.PutPolicy.class, Operation::getPutPolicy)
+                    .since(put -> PolicyLevel.of(put.document()))
                     .checked(IdentitySpecs::check),
-            spec(IdentityCommand.RemovePolicy.class, Operation::getRemovePolicy)
+            CommandSpec.of(IdentityCommand.RemovePolicy.class, Operation::getRemovePolicy)
                     .checked(remove -> requireNotBuiltin(remove.name())),
-            spec(IdentityCommand.ChangeGroup.class, Operation::getChangeGroup)
+            CommandSpec.of(IdentityCommand.ChangeGroup.class, Operation::getChangeGroup)
                     .checked(change -> checkSize(change.policies())),
-            spec(IdentityCommand.RemoveGroup.class, Operation::getRemoveGroup),
-            spec(IdentityCommand.CreateUserWithDefaults.class, Operation::getCreateUserWithDefaults)
-                    .withFallback(create -> new Command.CreateUser(create.profile(), create.key()))
+            CommandSpec.of(IdentityCommand.RemoveGroup.class, Operation::getRemoveGroup),
+            CommandSpec.of(IdentityCommand.CreateUserWithDefaults.class, Operation::getCreateUserWithDefaults)
                     .with(Trait.GROWS),
-            spec(IdentityCommand.ChangeUser.class, Operation::getChangeUser).checked(change -> {
-                checkSize(change.policies());
-                checkSize(change.groups());
-            }),
+            CommandSpec.of(IdentityCommand.ChangeUser.class, Operation::getChangeUser)
+                    .checked(change -> {
+                        checkSize(change.policies());
+                        checkSize(change.groups());
+                    }),
             CommandSpec.of(
                             IdentityCommand.PutKey.class,
                             Operation::getPutKey,
                             IdentitySpecs::write,
                             IdentitySpecs::read)
-                    .since(put -> Math.max(
-                            FeatureLevel.IDENTITY,
-                            put.options().limit().map(PolicyLevel::of).orElse(1)))
-                    .withFallback(IdentitySpecs::asPlainKey)
+                    .since(put -> PolicyLevel.of(put.options().limit()))
                     .with(Trait.GROWS),
             CommandSpec.of(
                             IdentityCommand.ChangeTrustRules.class,
                             Operation::getChangeTrustRules,
                             IdentitySpecs::write,
                             IdentitySpecs::read)
-                    .since(FeatureLevel.IDENTITY)
                     .checked(change -> checkSize(change.rules())),
-            spec(IdentityCommand.RecordGrants.class, Operation::getRecordGrants)
+            CommandSpec.of(IdentityCommand.RecordGrants.class, Operation::getRecordGrants)
                     .since(FeatureLevel.DECLARED_GRANTS)
                     .checked(IdentitySpecs::checkGrants),
-            spec(IdentityCommand.SetSessionSecret.class, Operation::getSetSessionSecret),
+            CommandSpec.of(IdentityCommand.SetSessionSecret.class, Operation::getSetSessionSecret),
             CommandSpec.of(
-                            IdentityCommand.LogInExternal.class,
-                            Operation::getLogInExternal,
-                            IdentitySpecs::write,
-                            IdentitySpecs::read)
-                    .since(logIn -> logIn.login().source() == ExternalLogin.Source.UNKNOWN
-                            ? FeatureLevel.IDENTITY
-                            : FeatureLevel.REVOCATIONS)
-                    .withFallback(IdentitySpecs::withoutSource));
+                    IdentityCommand.LogInExternal.class,
+                    Operation::getLogInExternal,
+                    IdentitySpecs::write,
+                    IdentitySpecs::read));
 
     private IdentitySpecs() {}
-
-    private static <C extends IdentityCommand> CommandSpec<Command.Done, C> spec(
-            Class<C> type, Function<Operation, Message> field) {
-        return CommandSpec.<Command.Done, C>of(type, field).since(FeatureLevel.IDENTITY);
-    }
-
-    /** A key with options has no fallback, because an older process would ignore its limit and its expiry. */
-    private static Command<Command.Done> asPlainKey(IdentityCommand.PutKey put) {
-        return put.mode() == KeyMode.ADD && put.options().equals(KeyOptions.NONE)
-                ? new Command.AddUserKey(put.user(), put.key())
-                : put;
-    }
-
-    private static Command<Command.Done> withoutSource(IdentityCommand.LogInExternal logIn) {
-        ExternalLogin login = logIn.login();
-        return new IdentityCommand.LogInExternal(
-                new ExternalLogin(login.profile(), login.identity(), login.policies(), login.groups()), logIn.secret());
-    }
 
     private static void check(IdentityCommand.PutPolicy put) {
         requireNotBuiltin(put.name());

@@ -1,6 +1,7 @@
 package flare.metadata.codec;
 
 import flare.metadata.Command;
+import flare.metadata.FeatureLevel;
 import flare.metadata.wire.ExpireVersionsOrder;
 import flare.metadata.wire.ExpiryValue;
 import flare.metadata.wire.LookValue;
@@ -21,12 +22,9 @@ final class LifecycleSpecs {
     static final List<CommandSpec<?, ?>> ALL = List.of(
             CommandSpec.of(Command.SetLifecycle.class, Operation::getSetLifecycle)
                     .checked(set -> set.rules().ifPresent(LifecycleSpecs::check))
-                    .since(LifecycleSpecs::level)
-                    .withFallback(set ->
-                            new Command.SetLifecycle(set.bucket(), set.rules().map(LifecycleRules::normalized))),
+                    .since(LifecycleSpecs::level),
             CommandSpec.of(Command.IndexAges.class, Operation::getIndexAges)
-                    .checked(index -> CommandCheck.limit(index.limit()))
-                    .since(4),
+                    .checked(index -> CommandCheck.limit(index.limit())),
             CommandSpec.of(
                             Command.ExpireVersions.class,
                             Operation::getExpireVersions,
@@ -35,34 +33,23 @@ final class LifecycleSpecs {
                     .checked(expire -> {
                         CommandCheck.rows("versions", expire.expiries().size());
                         CommandCheck.rows("rechecks", expire.rechecks().size());
-                    })
-                    .since(4),
+                    }),
             CommandSpec.of(
                             Command.PassMidnight.class,
                             Operation::getPassMidnight,
                             LifecycleSpecs::write,
                             LifecycleSpecs::read)
-                    .checked(pass -> CommandCheck.rows("buckets", pass.buckets().size()))
-                    .since(4));
+                    .checked(pass -> CommandCheck.rows("buckets", pass.buckets().size())));
 
     private LifecycleSpecs() {}
 
-    /**
-     * Requires level 5 for rules that are not normalized. A level 4 peer normalizes rules when it applies them, so it
-     * would store different bytes than a newer peer. A peer below level 13 cannot decode a rule that keeps more
-     * versions than S3 allows.
-     */
+    /** A peer at the baseline cannot decode a rule that keeps more versions than S3 allows. */
     private static int level(Command.SetLifecycle set) {
-        if (set.rules().stream()
+        boolean exceedsS3 = set.rules().stream()
                 .flatMap(rules -> rules.rules().stream())
                 .flatMap(rule -> rule.noncurrent().flatMap(Noncurrent::newerKept).stream())
-                .anyMatch(kept -> kept > Noncurrent.MAX_KEPT_IN_S3)) {
-            return 13;
-        }
-        boolean normalized = set.rules()
-                .map(rules -> LifecycleCodec.encode(rules).equals(LifecycleCodec.encode(rules.normalized())))
-                .orElse(true);
-        return normalized ? 4 : 5;
+                .anyMatch(kept -> kept > Noncurrent.MAX_KEPT_IN_S3);
+        return exceedsS3 ? FeatureLevel.MANY_KEPT_VERSIONS : FeatureLevel.BASELINE;
     }
 
     private static void check(LifecycleRules rules) {

@@ -17,7 +17,7 @@ final class NodeSpecs {
                     .checked(update -> incarnation(update.incarnation()))
                     .with(Trait.WITHOUT_SESSION),
             CommandSpec.of(Command.SetNodeState.class, Operation::getSetNodeState),
-            CommandSpec.of(Command.DrainNode.class, Operation::getDrainNode).since(2),
+            CommandSpec.of(Command.DrainNode.class, Operation::getDrainNode),
             CommandSpec.of(Command.PlaceNode.class, Operation::getPlaceNode)
                     .checked(place ->
                             place(place.zone().orElse(""), place.weight().orElse(1.0))),

@@ -1,7 +1,6 @@
 package flare.metadata.codec;
 
 import flare.metadata.Command;
-import flare.metadata.FeatureLevel;
 import flare.metadata.codec.CommandSpec.Trait;
 import flare.metadata.wire.ConditionValue;
 import flare.metadata.wire.CopyObjectOrder;
@@ -11,7 +10,6 @@ import flare.metadata.wire.NewKeysValue;
 import flare.metadata.wire.Operation;
 import flare.metadata.wire.PutObjectOrder;
 import flare.metadata.wire.VersionIdValue;
-import flare.model.Checksum;
 import flare.model.ObjectExtras;
 import flare.model.VersionId;
 import flare.model.VersionLock;
@@ -28,25 +26,15 @@ final class ObjectSpecs {
     static final List<CommandSpec<?, ?>> ALL = List.of(
             CommandSpec.of(Command.PutObject.class, Operation::getPutObject, ObjectSpecs::write, ObjectSpecs::read)
                     .checked(ObjectSpecs::check)
-                    .since(put -> Math.max(
-                            Math.max(level(put.extras()), ContentCodec.level(put.content())),
-                            ReplicaSpecs.level(put.replica())))
                     .with(Trait.GROWS),
             CommandSpec.of(Command.CopyObject.class, Operation::getCopyObject, ObjectSpecs::write, ObjectSpecs::read)
                     .checked(ObjectSpecs::check)
-                    .since(copy -> levelWithId(
-                            copy.source().version(),
-                            copy.keys().isPresent()
-                                    ? KeySpecs.level(copy.keys().get())
-                                    : Math.max(level(copy.lock()), level(copy.checksum()))))
                     .with(Trait.GROWS),
             CommandSpec.of(Command.RenameObject.class, Operation::getRenameObject)
-                    .checked(rename -> CommandCheck.condition(rename.condition()))
-                    .since(FeatureLevel.RENAMES),
+                    .checked(rename -> CommandCheck.condition(rename.condition())),
             CommandSpec.of(Command.AmendVersion.class, Operation::getAmendVersion)
                     .checked(amend -> CommandCheck.extras(new ObjectExtras(
-                            amend.tags().orElse(Map.of()), Optional.empty(), Optional.empty(), amend.acl())))
-                    .since(amend -> levelWithId(amend.version(), 1)),
+                            amend.tags().orElse(Map.of()), Optional.empty(), Optional.empty(), amend.acl()))),
             CommandSpec.of(
                             Command.DeleteObject.class,
                             Operation::getDeleteObject,
@@ -57,39 +45,11 @@ final class ObjectSpecs {
                         delete.sourceStamp()
                                 .ifPresent(stamp -> CommandCheck.require(
                                         SOURCE_STAMP.matcher(stamp).matches(), "source stamp", stamp));
-                    })
-                    .since(delete -> delete.sourceStamp().isPresent()
-                            ? FeatureLevel.STAMPED_MARKERS
-                            : levelWithId(delete.version(), delete.bypass() ? 3 : 1))
-                    .withFallback(delete -> new Command.DeleteObject(
-                            delete.bucket(), delete.key(), delete.version(), delete.condition())),
-            CommandSpec.of(Command.SetRetention.class, Operation::getSetRetention)
-                    .since(set -> levelWithId(set.version(), 3)),
-            CommandSpec.of(Command.SetLegalHold.class, Operation::getSetLegalHold)
-                    .since(set -> levelWithId(set.version(), 3)));
+                    }),
+            CommandSpec.of(Command.SetRetention.class, Operation::getSetRetention),
+            CommandSpec.of(Command.SetLegalHold.class, Operation::getSetLegalHold));
 
     private ObjectSpecs() {}
-
-    static int level(ObjectExtras extras) {
-        int encryption = extras.encryption().map(KeySpecs::level).orElse(1);
-        return Math.max(Math.max(encryption, level(extras.lock())), level(extras.checksum()));
-    }
-
-    static int level(Optional<Checksum> checksum) {
-        return checksum.map(value -> value.algorithm().since()).orElse(1);
-    }
-
-    /**
-     * Returns the level of a command that names a version. An older peer would read an id in text form as the null
-     * version, and would then change or delete the wrong version.
-     */
-    static int levelWithId(Optional<VersionId> id, int otherwise) {
-        return id.isPresent() && !id.get().text().isEmpty() ? Math.max(FeatureLevel.REPLICAS, otherwise) : otherwise;
-    }
-
-    private static int level(VersionLock lock) {
-        return lock.isNone() ? 1 : 3;
-    }
 
     private static PutObjectOrder write(Command.PutObject put) {
         PutObjectOrder.Builder message = PutObjectOrder.newBuilder()

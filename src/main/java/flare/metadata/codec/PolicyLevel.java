@@ -6,10 +6,10 @@ import com.fasterxml.jackson.core.JsonStreamContext;
 import com.fasterxml.jackson.core.JsonToken;
 import flare.metadata.FeatureLevel;
 import flare.model.BucketInfo.Document;
-import flare.model.user.S3Actions;
 import java.io.IOException;
+import java.util.List;
 import java.util.Locale;
-import java.util.function.Predicate;
+import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
@@ -19,91 +19,58 @@ import java.util.regex.Pattern;
 final class PolicyLevel {
 
     private static final JsonFactory JSON = new JsonFactory();
-    private static final Pattern CLAIM_VARIABLE = Pattern.compile("\\$\\{\\p{javaWhitespace}*+jwt:");
+
     private static final String USER_POLICY_KEY = "flare:allowedbyuserpolicy";
-    private static final int USER_POLICY_KEY_LEVEL = 13;
     private static final Pattern USER_POLICY_VARIABLE =
             Pattern.compile("\\$\\{\\p{javaWhitespace}*+" + USER_POLICY_KEY);
 
+    private static final List<String> BASELINE_ACTIONS =
+            List.of("flare:administer", "flare:manageownkeys", "flare:replicate");
+
     private PolicyLevel() {}
+
+    static int of(Optional<Document> policy) {
+        return policy.map(PolicyLevel::of).orElse(FeatureLevel.BASELINE);
+    }
 
     static int of(Document policy) {
         try (JsonParser parser = JSON.createParser(policy.bytes())) {
-            int level = 1;
             boolean deniesOrExcludes = false;
-            int levelIfNotIgnored = 1;
+            boolean hasDelegatedAction = false;
             for (JsonToken token = parser.nextToken(); token != null; token = parser.nextToken()) {
-                String text = parser.getText();
-                level = Math.max(level, ofToken(token, text, parser.getParsingContext()));
-                deniesOrExcludes |= text.equalsIgnoreCase("Deny") || text.equals("NotAction");
-                levelIfNotIgnored = Math.max(levelIfNotIgnored, ofIgnoredAction(text, parser.getParsingContext()));
+                String text = parser.getText().toLowerCase(Locale.ROOT);
+                if (token == JsonToken.FIELD_NAME
+                        ? text.equals(USER_POLICY_KEY)
+                        : USER_POLICY_VARIABLE.matcher(text).find()) {
+                    return FeatureLevel.USER_POLICY_KEY;
+                }
+                deniesOrExcludes |= text.equals("deny") || parser.getText().equals("NotAction");
+                hasDelegatedAction |= isDelegatedAction(text, parser.getParsingContext());
                 if (token == JsonToken.END_OBJECT && isField(parser.getParsingContext(), "Statement")) {
-                    level = Math.max(level, deniesOrExcludes ? levelIfNotIgnored : 1);
-                    levelIfNotIgnored = 1;
+                    // The baseline ignores an unknown action in an Allow, and rejects it elsewhere.
+                    if (deniesOrExcludes && hasDelegatedAction) {
+                        return FeatureLevel.DELEGATED_ACTIONS;
+                    }
+                    hasDelegatedAction = false;
                     deniesOrExcludes = false;
                 }
             }
-            return level;
+            return FeatureLevel.BASELINE;
         } catch (IOException e) {
             // No version can parse this document, so all versions treat it alike.
-            return 1;
+            return FeatureLevel.BASELINE;
         }
     }
 
-    private static int ofToken(JsonToken token, String text, JsonStreamContext context) {
-        String lowerCase = text.toLowerCase(Locale.ROOT);
-        if (token == JsonToken.FIELD_NAME
-                ? lowerCase.equals(USER_POLICY_KEY)
-                : USER_POLICY_VARIABLE.matcher(lowerCase).find()) {
-            return USER_POLICY_KEY_LEVEL;
-        }
-        if (token == JsonToken.FIELD_NAME) {
-            return lowerCase.startsWith("jwt:") ? FeatureLevel.IDENTITY : 1;
-        }
-        if (token != JsonToken.VALUE_STRING) {
-            return 1;
-        }
-        if (isField(context, "Action") || isField(context, "NotAction")) {
-            return ofAction(text);
-        }
-        return CLAIM_VARIABLE.matcher(lowerCase).find() ? FeatureLevel.IDENTITY : 1;
-    }
-
-    /** Returns the level of an action that older versions ignore in an Allow, and reject elsewhere. */
-    private static int ofIgnoredAction(String text, JsonStreamContext context) {
-        if (text.equalsIgnoreCase(S3Actions.LISTEN)) {
-            return FeatureLevel.CHANGES;
-        }
-        boolean isDelegated = (isField(context, "Action") || isField(context, "NotAction"))
-                && text.toLowerCase(Locale.ROOT).startsWith("flare:")
-                && !matches(text, "flare:administer")
-                && ofAction(text) == 1;
-        return isDelegated ? FeatureLevel.DELEGATED_ACTIONS : 1;
+    /** The baseline accepts a pattern that matches any action that it knows. */
+    private static boolean isDelegatedAction(String pattern, JsonStreamContext context) {
+        return (isField(context, "Action") || isField(context, "NotAction"))
+                && pattern.startsWith("flare:")
+                && BASELINE_ACTIONS.stream().noneMatch(action -> matches(pattern, action));
     }
 
     private static boolean isField(JsonStreamContext context, String name) {
         return name.equals((context.inArray() ? context.getParent() : context).getCurrentName());
-    }
-
-    /** A version accepts a pattern that matches any action that it knows, so the oldest matching action decides. */
-    private static int ofAction(String pattern) {
-        if (matches(pattern, "flare:administer")) {
-            return 1;
-        }
-        if (matches(pattern, "flare:manageownkeys")) {
-            return FeatureLevel.IDENTITY;
-        }
-        if (matches(pattern, "flare:replicate")) {
-            return FeatureLevel.REPLICAS;
-        }
-        return isWildcardForListen(pattern) ? FeatureLevel.CHANGES : 1;
-    }
-
-    private static boolean isWildcardForListen(String pattern) {
-        Predicate<String> isMatched = action -> matches(pattern, action.toLowerCase(Locale.ROOT));
-        return !pattern.equalsIgnoreCase(S3Actions.LISTEN)
-                && isMatched.test(S3Actions.LISTEN)
-                && S3Actions.ALL.stream().filter(isMatched).count() == 1;
     }
 
     /** Matches a pattern with the wildcards {@code *} and {@code ?} against an action in lower case. */

@@ -1,7 +1,6 @@
 package flare.metadata.codec;
 
 import flare.metadata.Command;
-import flare.metadata.FeatureLevel;
 import flare.metadata.wire.Operation;
 import java.util.List;
 
@@ -11,12 +10,10 @@ final class RecodeSpecs {
     static final List<CommandSpec<?, ?>> ALL = List.of(
             CommandSpec.of(Command.AddSuccessor.class, Operation::getAddSuccessor)
                     .checked(add -> CommandCheck.successor(add.successor()))
-                    .since(FeatureLevel.RECODING)
                     .with(CommandSpec.Trait.GROWS),
             CommandSpec.of(Command.ReplaceBlobs.class, Operation::getReplaceBlobs)
                     .checked(replace ->
-                            CommandCheck.rows("blobs", replace.blobs().size()))
-                    .since(FeatureLevel.RECODING));
+                            CommandCheck.rows("blobs", replace.blobs().size())));
 
     private RecodeSpecs() {}
 }

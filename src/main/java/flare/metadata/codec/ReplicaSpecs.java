@@ -1,7 +1,6 @@
 package flare.metadata.codec;
 
 import flare.metadata.Command;
-import flare.metadata.FeatureLevel;
 import flare.metadata.codec.CommandSpec.Trait;
 import flare.metadata.wire.Operation;
 import flare.metadata.wire.ReplicaValue;
@@ -20,23 +19,12 @@ final class ReplicaSpecs {
     static final List<CommandSpec<?, ?>> ALL = List.of(
             CommandSpec.of(Command.PutReplicaMarker.class, Operation::getPutReplicaMarker)
                     .checked(ReplicaSpecs::check)
-                    .since(put -> level(put.replica()))
                     .with(Trait.GROWS),
             CommandSpec.of(Command.AmendReplica.class, Operation::getAmendReplica)
-                    .checked(amend -> CommandCheck.extras(ObjectExtras.NONE.withTags(amend.tags())))
-                    .since(amend -> level(amend.replica())),
-            CommandSpec.of(Command.RemoveReplica.class, Operation::getRemoveReplica)
-                    .since(remove -> level(remove.replica())));
+                    .checked(amend -> CommandCheck.extras(ObjectExtras.NONE.withTags(amend.tags()))),
+            CommandSpec.of(Command.RemoveReplica.class, Operation::getRemoveReplica));
 
     private ReplicaSpecs() {}
-
-    static int level(Optional<Replica> replica) {
-        return replica.isPresent() ? level(replica.get()) : 1;
-    }
-
-    private static int level(Replica replica) {
-        return replica.isReplicated() ? FeatureLevel.CHANGES : FeatureLevel.REPLICAS;
-    }
 
     static TrackingValue write(VersionTracking tracking) {
         return TrackingValue.newBuilder()

@@ -11,17 +11,17 @@ final class SessionSpecs {
 
     static final List<CommandSpec<?, ?>> ALL = List.of(
             CommandSpec.of(Command.OpenSession.class, Operation::getOpenSession)
+                    .neededByStart()
                     .with(Trait.WITHOUT_SESSION, Trait.KEEPS_SESSION),
             CommandSpec.of(Command.RenewSession.class, Operation::getRenewSession)
-                    .since(renew -> renew.abandoned().stream()
-                            .mapToInt(ContentCodec::level)
-                            .max()
-                            .orElse(1))
                     .checked(SessionSpecs::check)
+                    .neededByStart()
                     .with(Trait.KEEPS_SESSION),
             CommandSpec.of(Command.CloseSession.class, Operation::getCloseSession)
+                    .neededByStart()
                     .with(Trait.WITHOUT_SESSION, Trait.KEEPS_SESSION),
             CommandSpec.of(Command.ExpireSession.class, Operation::getExpireSession)
+                    .neededByStart()
                     .with(Trait.WITHOUT_SESSION));
 
     private SessionSpecs() {}

@@ -10,7 +10,6 @@ import flare.metadata.wire.PutPartOrder;
 import flare.metadata.wire.UploadRefValue;
 import flare.model.ByteRange;
 import flare.model.Checksum;
-import flare.model.ChecksumAlgorithm;
 import flare.model.Fault;
 import flare.model.FlareException;
 import flare.model.ObjectExtras;
@@ -31,36 +30,23 @@ final class UploadSpecs {
                             UploadSpecs::write,
                             UploadSpecs::read)
                     .checked(UploadSpecs::check)
-                    .since(create -> Math.max(
-                            ObjectSpecs.level(create.extras()),
-                            create.algorithm().map(ChecksumAlgorithm::since).orElse(1)))
                     .with(Trait.GROWS),
             CommandSpec.of(Command.PutPart.class, Operation::getPutPart, UploadSpecs::write, UploadSpecs::read)
                     .checked(UploadSpecs::check)
-                    .since(put -> Math.max(
-                            ContentCodec.level(put.content()),
-                            put.content() instanceof Command.NewContent.Encrypted
-                                    ? 4
-                                    : ObjectSpecs.level(put.checksum())))
                     .with(Trait.GROWS),
             CommandSpec.of(Command.CopyPart.class, Operation::getCopyPart, UploadSpecs::write, UploadSpecs::read)
                     .checked(UploadSpecs::check)
-                    .since(copy -> ObjectSpecs.levelWithId(
-                            copy.source().version(),
-                            copy.keys().isEmpty() ? ObjectSpecs.level(copy.checksum()) : KeySpecs.level(copy.keys())))
                     .with(Trait.GROWS),
             CommandSpec.of(
                             Command.CompleteUpload.class,
                             Operation::getCompleteUpload,
                             UploadSpecs::write,
                             UploadSpecs::read)
-                    .checked(UploadSpecs::check)
-                    .since(complete -> ReplicaSpecs.level(complete.replica())),
+                    .checked(UploadSpecs::check),
             CommandSpec.of(Command.AbortUpload.class, Operation::getAbortUpload),
             CommandSpec.of(Command.ExpireUploads.class, Operation::getExpireUploads)
                     .checked(expire ->
                             CommandCheck.rows("uploads", expire.uploads().size()))
-                    .since(expire -> expire.rules() == 0 ? 1 : 4)
                     .with(Trait.WITHOUT_SESSION));
 
     private UploadSpecs() {}

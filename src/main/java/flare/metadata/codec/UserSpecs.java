@@ -1,7 +1,6 @@
 package flare.metadata.codec;
 
 import flare.metadata.Command;
-import flare.metadata.FeatureLevel;
 import flare.metadata.codec.CommandSpec.Trait;
 import flare.metadata.wire.Operation;
 import flare.model.user.UserInfo;
@@ -16,12 +15,11 @@ final class UserSpecs {
             CommandSpec.of(Command.EnableUser.class, Operation::getEnableUser),
             CommandSpec.of(Command.AddUserKey.class, Operation::getAddUserKey).with(Trait.GROWS),
             CommandSpec.of(Command.DeclareUserKey.class, Operation::getDeclareUserKey)
-                    .since(FeatureLevel.DECLARED_KEYS)
                     .with(Trait.GROWS),
             CommandSpec.of(Command.RemoveUserKey.class, Operation::getRemoveUserKey),
             CommandSpec.of(Command.EnableUserKey.class, Operation::getEnableUserKey),
             CommandSpec.of(Command.SetUserPolicy.class, Operation::getSetUserPolicy)
-                    .since(set -> set.document().map(PolicyLevel::of).orElse(1))
+                    .since(set -> PolicyLevel.of(set.document()))
                     .checked(UserSpecs::check));
 
     private UserSpecs() {}

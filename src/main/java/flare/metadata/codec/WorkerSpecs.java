@@ -9,9 +9,12 @@ import java.util.List;
 final class WorkerSpecs {
 
     static final List<CommandSpec<?, ?>> ALL = List.of(
-            CommandSpec.of(Command.SaveCursor.class, Operation::getSaveCursor).checked(WorkerSpecs::check),
+            CommandSpec.of(Command.SaveCursor.class, Operation::getSaveCursor)
+                    .checked(WorkerSpecs::check)
+                    .neededByStart(),
             CommandSpec.of(Command.ControlWorker.class, Operation::getControlWorker)
-                    .checked(message -> CommandCheck.worker(message.worker())),
+                    .checked(message -> CommandCheck.worker(message.worker()))
+                    .neededByStart(),
             CommandSpec.of(Command.CountSpace.class, Operation::getCountSpace)
                     .checked(count -> CommandCheck.limit(count.limit())));
 

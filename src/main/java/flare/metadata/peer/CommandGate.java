@@ -1,10 +1,11 @@
 package flare.metadata.peer;
 
 import flare.metadata.ChangeCommand;
+import flare.metadata.ClusterState;
 import flare.metadata.Command;
 import flare.metadata.FeatureLevel;
+import flare.metadata.Query;
 import flare.metadata.Unavailable;
-import flare.metadata.codec.CommandSpec;
 import flare.metadata.codec.CommandSpec.Trait;
 import flare.metadata.codec.CommandSpecs;
 import flare.model.BucketId;
@@ -14,24 +15,32 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /**
  * The checks between a caller and the {@link MetadataActor}. They run on the caller's thread. A command is rejected if
- * metadata files are lost, the metadata disk is nearly full, or the cluster's feature level does not allow it.
+ * metadata files are lost, the metadata disk is nearly full, or the cluster's feature level does not allow it. Below
+ * {@link FeatureLevel#BASELINE}, the level allows only the commands of the start.
  */
 final class CommandGate {
 
     private final Peers peers;
+    private final LinearizableReads reads;
     private final LogDiskReserve diskReserve;
     private final ActorRef<MetadataActor.Message> commands;
     /** The cluster's last known feature level, which never decreases. */
-    private volatile int featureLevel = 1;
+    private final AtomicInteger featureLevel = new AtomicInteger(1);
 
     private volatile boolean stopped;
 
-    CommandGate(Peers peers, LogDiskReserve diskReserve, ActorRef<MetadataActor.Message> commands) {
+    CommandGate(
+            Peers peers,
+            LinearizableReads reads,
+            LogDiskReserve diskReserve,
+            ActorRef<MetadataActor.Message> commands) {
         this.peers = peers;
+        this.reads = reads;
         this.diskReserve = diskReserve;
         this.commands = commands;
     }
@@ -43,6 +52,10 @@ final class CommandGate {
         try {
             if (mustBeDurable) {
                 rejectIfFilesLost();
+            }
+            if (CommandSpecs.of(command).level(command) > featureLevel.get()
+                    && refreshLevel() < FeatureLevel.BASELINE) {
+                return submitIfRaised(command, requiredSession, limit);
             }
             Command<R> allowed = allowed(command);
             Command<?> effective = unwrap(allowed);
@@ -98,17 +111,35 @@ final class CommandGate {
         return peers.serving().node().lostFiles();
     }
 
-    /** Adapts the command to the cluster's feature level, because an unknown command stops an older peer. */
+    private int refreshLevel() {
+        return featureLevel.accumulateAndGet(peers.serving().featureLevel().orElse(1), Math::max);
+    }
+
+    /** Confirms a level below the baseline with the leader, because this peer may still be replaying its log. */
+    private <R> CompletionStage<R> submitIfRaised(Command<R> command, OptionalLong requiredSession, Duration limit) {
+        long startNanos = System.nanoTime();
+        return reads.read(new Query.GetCluster()).thenCompose(cluster -> {
+            int level = featureLevel.accumulateAndGet(
+                    cluster.map(ClusterState::featureLevel).orElse(1), Math::max);
+            return level >= FeatureLevel.BASELINE
+                    ? submit(command, requiredSession, limit.minusNanos(System.nanoTime() - startNanos))
+                    : CompletableFuture.failedFuture(
+                            Unavailable.because("The cluster serves only reads until its upgrade is finished."
+                                            + " An administrator can run 'flare status' for the remedy.")
+                                    .shownToClients());
+        });
+    }
+
+    /** Checks the feature level. A condition is dropped below its level, where only the caller's earlier read checks it. */
     @SuppressWarnings("unchecked") // A conditional command has the result type of the command that it wraps.
     private <R> Command<R> allowed(Command<R> command) {
-        CommandSpec<R, ?> spec = CommandSpecs.of(command);
-        if (spec.level(command) > featureLevel) {
-            featureLevel = peers.serving().featureLevel().orElse(featureLevel);
-        }
-        if (command instanceof Command.Conditional conditional && featureLevel < FeatureLevel.CONDITIONAL_SETTINGS) {
+
+        if (command instanceof Command.Conditional conditional
+                && featureLevel.get() < FeatureLevel.CONDITIONAL_SETTINGS) {
             return allowed((Command<R>) conditional.command());
         }
-        return spec.allowedAt(featureLevel, command);
+        CommandSpecs.of(command).requireLevel(featureLevel.get(), command);
+        return command;
     }
 
     private static Command<?> unwrap(Command<?> command) {

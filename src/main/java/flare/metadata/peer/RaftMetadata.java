@@ -130,9 +130,9 @@ public final class RaftMetadata implements Metadata, AutoCloseable {
                 MetadataActor.create(options.raft, MetadataActor.PIPELINE_THRESHOLD, peers, session::idOrZero),
                 "metadata" + suffix,
                 Props.empty());
-        this.gate = new CommandGate(
-                peers, new LogDiskReserve(options.raft.reserve(), peers::freeShare, System::nanoTime), commands);
         this.reads = new LinearizableReads(system, "metadata-reads" + suffix, peers, options.raft.readTimeout());
+        this.gate = new CommandGate(
+                peers, reads, new LogDiskReserve(options.raft.reserve(), peers::freeShare, System::nanoTime), commands);
         this.scans = new MetadataScans(peers, reads, replicated.clock());
         this.keeper = system.systemActorOf(
                 SessionKeeper.create(

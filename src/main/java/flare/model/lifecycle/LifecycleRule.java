@@ -9,7 +9,6 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.TreeMap;
 
 /**
  * A lifecycle rule, which expires versions or aborts uploads automatically. It has at least one action.
@@ -135,16 +134,5 @@ public record LifecycleRule(
             Optional<Noncurrent> noncurrent,
             Optional<Integer> abortUploadsAfterDays) {
         this(id, enabled, filter, expiration, noncurrent, abortUploadsAfterDays, false);
-    }
-
-    /** Returns a rule with the same effect, with sorted tags and without {@link #expiredMarkersDisabled}. */
-    public LifecycleRule normalized() {
-        Filter sorted = new Filter(
-                filter.form(),
-                filter.prefix(),
-                new TreeMap<>(filter.tags()),
-                filter.largerThan(),
-                filter.smallerThan());
-        return new LifecycleRule(id, enabled, sorted, expiration, noncurrent, abortUploadsAfterDays);
     }
 }

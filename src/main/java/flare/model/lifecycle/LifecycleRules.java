@@ -41,10 +41,6 @@ public record LifecycleRules(List<LifecycleRule> rules, String minimumSize) {
         this(rules, DEFAULT_MINIMUM_SIZE);
     }
 
-    public LifecycleRules normalized() {
-        return new LifecycleRules(rules.stream().map(LifecycleRule::normalized).toList(), minimumSize);
-    }
-
     /** The properties of a version that rules depend on. */
     public record Version(ObjectKey key, long size, Map<String, String> tags, Instant written) {
 

@@ -1,7 +1,6 @@
 package flare.object.common;
 
 import flare.metadata.Command;
-import flare.metadata.FeatureLevel;
 import flare.metadata.Metadata;
 import flare.metadata.Query;
 import flare.model.Fault;
@@ -39,7 +38,6 @@ import java.util.concurrent.TimeUnit;
  */
 public final class KeyRing implements EncryptionKeys {
 
-    private static final int LEVEL = 4;
     private static final int MAX_ATTEMPTS = 16;
 
     private static final int MAX_CACHED = 10_000;
@@ -54,7 +52,6 @@ public final class KeyRing implements EncryptionKeys {
     private final SecureRandom random = new SecureRandom();
 
     private volatile KeySnapshot ring = KeySnapshot.EMPTY;
-    private volatile boolean levelReached;
     /** Recently unwrapped data keys, except for SSE-C. Unwrapping a key takes longer than decrypting a small object. */
     private final Map<WrappedKey, SecretKey256> dataKeyCache = new ConcurrentHashMap<>();
 
@@ -79,10 +76,7 @@ public final class KeyRing implements EncryptionKeys {
         this.masterKeys = new MasterKeyFactory(random, clock);
     }
 
-    /**
-     * Generates a data key. Fails with NOT_IMPLEMENTED if the cluster's feature level is too low for encryption, and
-     * with UNAVAILABLE if the key file lacks the key that decrypts the master key.
-     */
+    /** Generates a data key. Fails with UNAVAILABLE if the key file lacks the key that decrypts the master key. */
     public CompletionStage<NewKey> newKey(Encryption encryption) {
         return wrapper(encryption).thenApply(wrapper -> {
             SecretKey256 key = SecretKey256.random(random);
@@ -96,8 +90,7 @@ public final class KeyRing implements EncryptionKeys {
     public CompletionStage<Wrapper> wrapper(Encryption encryption) {
         if (encryption.key().isPresent()) {
             SecretKey256 own = encryption.key().get().secret();
-            return requireFeatureLevel()
-                    .thenApply(reached -> key -> new WrappedKey(WrappedKey.Mode.SSE_C, "", own.wrap(key)));
+            return CompletableFuture.completedStage(key -> new WrappedKey(WrappedKey.Mode.SSE_C, "", own.wrap(key)));
         }
         String name = encryption.kms().map(KmsKey::name).orElse(MasterKey.UNNAMED);
         return loadFor(name).thenApply(found -> {
@@ -172,28 +165,10 @@ public final class KeyRing implements EncryptionKeys {
         return opened;
     }
 
-    private CompletionStage<Boolean> requireFeatureLevel() {
-        if (levelReached) {
-            return CompletableFuture.completedStage(true);
-        }
-        return metadata.read(new Query.GetCluster()).thenApply(cluster -> {
-            int level = cluster.map(state -> state.featureLevel()).orElse(1);
-            if (level < LEVEL) {
-                throw new FlareException(
-                        Fault.NOT_IMPLEMENTED,
-                        "Encryption requires feature level " + LEVEL + ", but the cluster is at level " + level
-                                + " because it may still run an older version of Flare. " + FeatureLevel.HOW_TO_RAISE
-                                + ".");
-            }
-            levelReached = true;
-            return true;
-        });
-    }
-
     private CompletionStage<KeySnapshot> loadOrCreate() {
         return refreshIfDue()
                 .thenCompose(found -> found.known().keys().isEmpty()
-                        ? requireFeatureLevel().thenCompose(reached -> addMasterKey(found.known(), true))
+                        ? addMasterKey(found.known(), true)
                         : CompletableFuture.completedStage(found));
     }
 

@@ -195,11 +195,7 @@ public final class MetadataBucketService implements BucketService {
         if (purpose == Purpose.NOTIFICATION) {
             return setNotifications(bucket, NotificationRules.NONE, 1);
         }
-        // Skip the command if there are no rules, so that this works at every feature level.
-        return rules(bucket, purpose)
-                .thenCompose(found -> found.isPresent()
-                        ? done(new ChangeCommand.RemoveRules(bucket, purpose))
-                        : CompletableFuture.completedFuture(null));
+        return done(new ChangeCommand.RemoveRules(bucket, purpose));
     }
 
     @Override

@@ -12,7 +12,6 @@ import flare.s3.wire.TagSet;
 import flare.s3.wire.XmlWriter;
 import flare.util.xml.XmlElement;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.UnaryOperator;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
@@ -77,13 +76,8 @@ public final class BucketConfigHandlers {
         return put(bucket, DocumentKind.WEBSITE, request, WebsiteConfig::normalize, 200);
     }
 
-    /** Writes nothing if the bucket has no website, so that the request also succeeds below feature level 8. */
     public CompletionStage<HttpResponse> deleteWebsite(BucketRef name) {
-        return buckets.withBucket(
-                name,
-                bucket -> bucket.document(DocumentKind.WEBSITE).isPresent()
-                        ? buckets.deleteDocument(name.in(bucket), DocumentKind.WEBSITE)
-                        : CompletableFuture.completedFuture(Responses.empty(204)));
+        return buckets.deleteDocument(name, DocumentKind.WEBSITE);
     }
 
     public CompletionStage<HttpResponse> requestPayment(BucketRef name) {

@@ -26,7 +26,6 @@ import flare.s3.wire.S3Xml;
 import flare.s3.wire.TagSet;
 import flare.util.xml.XmlElement;
 import java.util.ArrayList;
-import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -184,13 +183,6 @@ public final class BucketHandlers {
                         Authorization.enablesObjectLock(request.head().headers()))
                 .<Void>thenApply(id -> null)
                 .exceptionallyCompose(failure -> {
-                    // Buckets must remain creatable until an upgrade has raised the feature level.
-                    if (S3Errors.of(failure).fault() == Fault.NOT_IMPLEMENTED
-                            && documents.containsKey(DocumentKind.NO_LEADING_SLASHES)) {
-                        Map<DocumentKind, Document> others = new EnumMap<>(documents);
-                        others.remove(DocumentKind.NO_LEADING_SLASHES);
-                        return createBucket(name, region, others, request);
-                    }
                     boolean alreadyOwned = S3Errors.of(failure).fault() == Fault.BUCKET_ALREADY_OWNED
                             && region.equals(LEGACY_REGION)
                             && !requiresNewBucket(request);

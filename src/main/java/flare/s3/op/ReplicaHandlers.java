@@ -20,7 +20,6 @@ import flare.s3.wire.TagSet;
 import flare.s3.wire.XmlWriter;
 import flare.util.xml.XmlElement;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 
@@ -84,13 +83,8 @@ public final class ReplicaHandlers {
                 .thenCompose(mark -> buckets.setDocument(name, DocumentKind.IMPORT, mark, 200));
     }
 
-    /** Writes nothing if the bucket has no mark, so that the request succeeds at every feature level. */
     public CompletionStage<HttpResponse> deleteMark(BucketRef name) {
-        return buckets.withBucket(
-                name,
-                bucket -> bucket.document(DocumentKind.IMPORT).isPresent()
-                        ? buckets.deleteDocument(BucketRef.of(bucket), DocumentKind.IMPORT)
-                        : CompletableFuture.completedFuture(Responses.empty(204)));
+        return buckets.deleteDocument(name, DocumentKind.IMPORT);
     }
 
     private static Replica replica(Headers headers) {

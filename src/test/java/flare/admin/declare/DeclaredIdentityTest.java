@@ -209,10 +209,8 @@ class DeclaredIdentityTest {
         assertThat(anna().keys()).isEmpty();
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {FeatureLevel.DECLARED_KEYS, FeatureLevel.IDENTITY})
-    void olderDeclarationsKeepTheirMeaning(int level) {
-        startAtLevel(level);
+    @Test
+    void olderDeclarationsKeepTheirMeaning() {
 
         applied("""
                 policies { backups = backups.json, own-keys = backups.json }
@@ -225,18 +223,6 @@ class DeclaredIdentityTest {
         assertThat(anna().attachedPolicies()).isEmpty();
         assertThat(users().policies().listPolicies("", 10).toCompletableFuture().join())
                 .isEmpty();
-    }
-
-    @Test
-    void limitedKeyWaitsForTheFeatureLevel() {
-        startAtLevel(FeatureLevel.IDENTITY - 1);
-
-        assertThat(apply("users.anna.keys = [{ access-key = k, secret-key = ${SECRET}, limit = readonly }]")
-                        .problems())
-                .singleElement()
-                .asString()
-                .contains("need feature level 9");
-        assertThat(anna().keys()).isEmpty();
     }
 
     @Test

@@ -29,7 +29,6 @@ class PlanTest {
 
     private final Map<String, UserKey> keys = new HashMap<>();
     private final Map<PolicyName, Document> policies = new HashMap<>();
-    private int level = FeatureLevel.SUPPORTED;
     private boolean canPurgeHistory = true;
 
     private void giveKey(String accessKey, boolean declared) {
@@ -48,7 +47,7 @@ class PlanTest {
         keys.keySet().forEach(key -> holders.put(key, ANNA));
         UserInfo anna = new UserInfo(profile, true, Instant.EPOCH, 1, keys, policies);
         Snapshot snapshot = new Snapshot(
-                level,
+                FeatureLevel.SUPPORTED,
                 canPurgeHistory,
                 Duration.ZERO,
                 Map.of(),
@@ -109,22 +108,14 @@ class PlanTest {
     @Test
     void revokesAKeyBeforeItsReplacementConflicts() {
         giveKey("leaked", true);
-        level = FeatureLevel.DECLARED_KEYS - 1;
+        for (int i = 0; i < UserInfo.MAX_KEYS; i++) {
+            giveKey("manual-" + i, false);
+        }
 
         List<String> plan = plan("users.anna.keys = [{ access-key = next, secret-key = new secret }]");
 
         assertThat(plan.get(0)).isEqualTo("user anna: remove key leaked");
         assertThat(plan.get(1)).startsWith("user anna: add key next: ");
-    }
-
-    @Test
-    void keyWaitsForTheFeatureLevelWithoutBlockingTheRest() {
-        level = FeatureLevel.DECLARED_KEYS - 1;
-
-        List<String> plan = plan("users.anna.keys = [{ access-key = key, secret-key = new secret }], buckets.abc {}");
-
-        assertThat(plan.get(0)).contains("need feature level 8, but the cluster is at level 7");
-        assertThat(plan.get(1)).isEqualTo("bucket abc: create");
     }
 
     @Test

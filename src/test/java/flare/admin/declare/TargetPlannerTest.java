@@ -78,7 +78,7 @@ class TargetPlannerTest {
 
     private static List<String> plan(List<Target> stored, DeclaredTarget... declared) {
         Snapshot snapshot = new Snapshot(
-                FeatureLevel.CHANGES,
+                FeatureLevel.BASELINE,
                 true,
                 Duration.ZERO,
                 Map.of(),

@@ -258,8 +258,6 @@ class ClusterChecksTest {
         assertThat(onlyBad(look(new RaftCheck(metadata, false, true, false))).wayOut())
                 .contains("adds voters by itself")
                 .doesNotContain("API processes with");
-        assertThat(SingleVoterRisk.remedy(true, 4)).contains("feature-level=");
-        assertThat(SingleVoterRisk.remedy(true, 7)).doesNotContain("feature-level=");
     }
 
     @Test

@@ -781,7 +781,8 @@ class ConcurrentRevocationTest extends ProviderFixture {
                 return metadata.submitInSession(id.getAsLong(), command, limit);
             }
             int level = await(read(new Query.GetCluster())).orElseThrow().featureLevel();
-            Command<R> allowed = CommandSpecs.of(command).allowedAt(level, command);
+            CommandSpecs.of(command).requireLevel(level, command);
+            Command<R> allowed = command;
             loginSubmitted.complete(null);
             return loginCommit.thenCompose(released -> {
                 CompletionStage<R> outcome = metadata.submitInSession(id.getAsLong(), allowed, limit);

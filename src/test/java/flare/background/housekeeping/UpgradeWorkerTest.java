@@ -16,8 +16,6 @@ import flare.metadata.Command;
 import flare.metadata.FeatureLevel;
 import flare.metadata.InMemoryMetadata;
 import flare.metadata.Query;
-import flare.metadata.WorkerCursor;
-import flare.model.NodeId;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
@@ -26,10 +24,10 @@ import org.slf4j.LoggerFactory;
 
 class UpgradeWorkerTest {
 
-    private static final Command<?> OF_LEVEL_2 = new Command.DrainNode(new NodeId(1), 1);
+    private static final Command<?> OF_LEVEL_13 = new Command.ConfirmTime();
 
     private final InMemoryMetadata metadata =
-            new InMemoryMetadata(new ClusterSettings(1, World.CHUNK_BYTES, "round-robin"), () -> 0, 1);
+            new InMemoryMetadata(new ClusterSettings(1, World.CHUNK_BYTES, "round-robin"), () -> 0, 12);
     private final BlockingMetadata ask = new BlockingMetadata(metadata, Duration.ofSeconds(5));
     private Set<String> voters = Set.of("api-1", "api-2");
     private long nowNanos;
@@ -39,94 +37,57 @@ class UpgradeWorkerTest {
     @Test
     void raisesTheLevelOnceAllVotersHaveSupportedItForTheSetTime() {
         pass(30);
-        assertThat(level()).isEqualTo(1);
-        assertThat(worker.stats().note()).isEqualTo("1 of 2 API processes support feature level 2");
+        assertThat(level()).isEqualTo(12);
+        assertThat(worker.stats().note()).isEqualTo("1 of 2 API processes support feature level 13");
 
-        join("api-2", 2);
+        join("api-2", 13);
         pass(0);
         pass(23);
-        assertThat(level()).isEqualTo(1);
+        assertThat(level()).isEqualTo(12);
         assertThat(worker.stats().note())
                 .isEqualTo(
-                        "all API processes support feature level 2; you can roll back for another"
-                                + " 60 min. To finish the upgrade now and give up the rollback, run 'flare settings set feature-level=2'");
-        assertThatThrownBy(() -> ask.submit(OF_LEVEL_2))
-                .hasMessageContaining("needs feature level 2, but the cluster is at level 1");
+                        "all API processes support feature level 13; you can roll back for another"
+                                + " 60 min. To finish the upgrade now and give up the rollback, run 'flare settings set feature-level=13'");
+        assertThatThrownBy(() -> ask.submit(OF_LEVEL_13))
+                .hasMessageContaining("needs feature level 13, but the cluster is at level 12");
 
         pass(1);
-        assertThat(level()).isEqualTo(2);
-        assertThatThrownBy(() -> ask.submit(OF_LEVEL_2)).hasMessage("node 1");
+        assertThat(level()).isEqualTo(13);
+        ask.submit(OF_LEVEL_13);
         pass(1);
-        assertThat(worker.stats())
-                .isEqualTo(new Worker.Stats(1, 0, "1 of 2 API processes support feature level 3", Optional.empty()));
-    }
-
-    @Test
-    void raisesSeveralLevelsAfterOneWait() {
-        join("api-2", FeatureLevel.SUPPORTED);
-        pass(0);
-        assertThat(worker.stats().note()).endsWith("feature-level=" + FeatureLevel.SUPPORTED + "'");
-        pass(24);
-        assertThat(level()).isEqualTo(FeatureLevel.SUPPORTED).isGreaterThan(2);
-    }
-
-    @Test
-    void doesNotDelayANewClusterThatWaitsForItsCodingScheme() {
-        ask.submit(new Command.ControlWorker(WorkerCursor.INITIAL_CODING, Command.WorkerAction.PAUSE));
-        pass(0);
-        assertThat(level()).as("while a voter is missing").isEqualTo(1);
-        join("api-2", FeatureLevel.SUPPORTED);
-        pass(0);
-        assertThat(level()).isEqualTo(FeatureLevel.ERASURE_CODING);
-    }
-
-    @Test
-    void waitsSeparatelyForALevelThatIsSupportedLater() {
-        long older = join("api-2", 2);
-        pass(0);
-        pass(23);
-        ask.submit(new Command.CloseSession(older));
-        join("api-2", 3);
-        pass(1);
-        assertThat(level()).isEqualTo(2);
-        pass(23);
-        assertThat(level()).isEqualTo(2);
-        pass(1);
-        assertThat(level()).isEqualTo(3);
+        assertThat(worker.stats()).isEqualTo(new Worker.Stats(1, 0, "", Optional.empty()));
     }
 
     @Test
     void anOlderProcessRestartsTheWait() {
-        join("api-2", 2);
+        join("api-2", 13);
         pass(0);
         pass(23);
-        long older = join("api-3", 1);
+        long older = join("api-3", 12);
         pass(1);
-        assertThat(worker.stats().note()).isEqualTo("2 of 3 API processes support feature level 2");
+        assertThat(worker.stats().note()).isEqualTo("2 of 3 API processes support feature level 13");
 
         ask.submit(new Command.CloseSession(older));
         pass(0);
         pass(23);
-        assertThat(level()).isEqualTo(1);
+        assertThat(level()).isEqualTo(12);
         pass(1);
-        assertThat(level()).isEqualTo(2);
+        assertThat(level()).isEqualTo(13);
     }
 
     @Test
     void waitsForAStoppedVoterEvenIfOtherProcessesAreRunning() {
-        join("api-3", 2);
+        join("api-3", 13);
         pass(0);
         pass(25);
-        assertThat(level()).isEqualTo(1);
-        assertThat(worker.stats().note()).isEqualTo("2 of 3 API processes support feature level 2");
+        assertThat(level()).isEqualTo(12);
+        assertThat(worker.stats().note()).isEqualTo("2 of 3 API processes support feature level 13");
     }
 
     @Test
     void leavesAClusterOfTheHighestLevelAlone() {
         voters = Set.of("api-1");
-        for (int level = 2; level <= FeatureLevel.SUPPORTED; level++) {
-            ask.submit(new Command.RaiseFeatureLevel(level));
-        }
+        ask.submit(new Command.RaiseFeatureLevel(FeatureLevel.SUPPORTED));
         pass(0);
         pass(25);
         assertThat(worker.stats()).isEqualTo(new Worker.Stats(0, 0, "", Optional.empty()));
@@ -140,16 +101,19 @@ class UpgradeWorkerTest {
         log.addAppender(logged);
         log.setLevel(Level.INFO);
         try {
-            long older = join("api-2", 2);
-            new UpgradeWorker(ask, () -> voters, Duration.ofSeconds(2), Duration.ZERO, () -> nowNanos).step();
-            assertThat(level()).isEqualTo(2);
+            var created = new BlockingMetadata(
+                    new InMemoryMetadata(new ClusterSettings(1, World.CHUNK_BYTES, "round-robin"), () -> 0, 12),
+                    Duration.ofSeconds(5));
+            new UpgradeWorker(created, () -> Set.of("api-1"), Duration.ofSeconds(2), Duration.ZERO, () -> nowNanos)
+                    .step();
+            assertThat(created.read(new Query.GetCluster()).orElseThrow().featureLevel())
+                    .isEqualTo(13);
             assertThat(logged.list).isEmpty();
 
-            ask.submit(new Command.CloseSession(older));
-            join("api-2", 3);
+            join("api-2", 13);
             pass(0);
             pass(24);
-            assertThat(logged.list).singleElement().asString().contains("feature level to 3");
+            assertThat(logged.list).singleElement().asString().contains("feature level to 13");
         } finally {
             log.setLevel(null);
             log.detachAppender(logged);

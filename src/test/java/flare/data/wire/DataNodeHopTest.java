@@ -102,16 +102,6 @@ class DataNodeHopTest {
         }
     }
 
-    /** The feature level determines which formats the node writes to disk. */
-    @Test
-    void sendsTheFeatureLevelWithEachCall() {
-        get(node.delete(CHUNK, 1));
-        assertThat(port.receivedLevel).hasValue(0);
-        port.level.set(4);
-        get(node.delete(CHUNK, 1));
-        assertThat(port.receivedLevel).hasValue(4);
-    }
-
     @Test
     void acceptsABodyOfUnknownLength() {
         ByteString bytes = random(3_000_000);

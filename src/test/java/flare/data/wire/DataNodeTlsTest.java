@@ -27,9 +27,9 @@ class DataNodeTlsTest {
 
     private final NodePort port = new NodePort();
     private final List<DataNodeClients> opened = new ArrayList<>();
-    private final HttpServer server = NodePort.get(new DataNodeServer(
-                    port.system, port.fake, NodePort.SECRET, (cluster, level) -> {}, port.settings, Clock.systemUTC())
-            .bind("127.0.0.1", 0, Optional.of(TlsFiles.node("nodes-ca.crt", "node.crt", "node.key"))));
+    private final HttpServer server = NodePort.get(
+            new DataNodeServer(port.system, port.fake, NodePort.SECRET, cluster -> {}, port.settings, Clock.systemUTC())
+                    .bind("127.0.0.1", 0, Optional.of(TlsFiles.node("nodes-ca.crt", "node.crt", "node.key"))));
 
     @AfterEach
     void stop() {

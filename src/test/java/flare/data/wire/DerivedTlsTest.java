@@ -41,9 +41,9 @@ class DerivedTlsTest {
     private final NodePort port = new NodePort();
     private volatile ClusterSecret secret = ClusterSecret.of(SECRET);
     private final NodeCertificate own = NodeCertificate.derived(() -> secret.authoritySeeds(), Clock.systemUTC());
-    private final HttpServer server = NodePort.get(new DataNodeServer(
-                    port.system, port.fake, NodePort.SECRET, (cluster, level) -> {}, port.settings, Clock.systemUTC())
-            .bind("127.0.0.1", 0, Optional.of(own)));
+    private final HttpServer server = NodePort.get(
+            new DataNodeServer(port.system, port.fake, NodePort.SECRET, cluster -> {}, port.settings, Clock.systemUTC())
+                    .bind("127.0.0.1", 0, Optional.of(own)));
     private final NodeCertificate callers = certificate(ClusterSecret.of(SECRET));
     private final DataNodeClients clients = new DataNodeClients(
             port.system, port.credentials(NodePort.SECRET, NodePort.CLUSTER), port.settings, Optional.of(callers));

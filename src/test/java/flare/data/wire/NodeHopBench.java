@@ -71,12 +71,7 @@ public final class NodeHopBench {
     private void run(int rounds) {
         Sinkhole sinkhole = new Sinkhole();
         HttpServer server = NodePort.get(new DataNodeServer(
-                        port.system,
-                        sinkhole,
-                        NodePort.SECRET,
-                        (cluster, level) -> {},
-                        port.settings,
-                        Clock.systemUTC())
+                        port.system, sinkhole, NodePort.SECRET, cluster -> {}, port.settings, Clock.systemUTC())
                 .bind("127.0.0.1", 0));
         URI url = URI.create("http://127.0.0.1:" + server.port());
         DataNode node = port.clients.at(sinkhole.uuid(), url);

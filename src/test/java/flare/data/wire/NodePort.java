@@ -16,7 +16,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
@@ -31,10 +30,6 @@ final class NodePort implements AutoCloseable {
     final DataSettings settings;
     final DataNodeClients clients;
     HttpServer server;
-    /** The feature level that the clients send. */
-    final AtomicInteger level = new AtomicInteger();
-
-    final AtomicInteger receivedLevel = new AtomicInteger(-1);
 
     NodePort() {
         this("");
@@ -67,8 +62,7 @@ final class NodePort implements AutoCloseable {
         server = bind(server.port(), clock);
     }
 
-    private void adopt(UUID cluster, int level) {
-        receivedLevel.set(level);
+    private void adopt(UUID cluster) {
         if (!cluster.equals(CLUSTER)) {
             throw new DataNodeException(
                     DataNodeException.Kind.REFUSED, "the node is of cluster " + CLUSTER + ", not of " + cluster);
@@ -80,7 +74,7 @@ final class NodePort implements AutoCloseable {
     }
 
     private NodeCredentials credentials(ClusterSecret secret, UUID cluster, Clock clock) {
-        return new NodeCredentials(secret, () -> cluster, settings.tokenTtl(), clock, level::get);
+        return new NodeCredentials(secret, () -> cluster, settings.tokenTtl(), clock);
     }
 
     /** Returns clients that use the given clock. */

@@ -63,12 +63,7 @@ class SecretRotationTest {
             node = new FakeDataNode(new UUID(7, number));
             secret = new ClusterSecretFile(file);
             server = NodePort.get(new DataNodeServer(
-                            port.system,
-                            node,
-                            secret.secret(),
-                            (cluster, level) -> {},
-                            port.settings,
-                            Clock.systemUTC())
+                            port.system, node, secret.secret(), cluster -> {}, port.settings, Clock.systemUTC())
                     .bind("127.0.0.1", 0));
             clients = new DataNodeClients(
                     port.system, port.credentials(secret.secret(), NodePort.CLUSTER), port.settings);

@@ -30,7 +30,6 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.Random;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -50,8 +49,13 @@ final class EntryCodecTest {
     @EnumSource
     void goldenEntryIsDecodedAndEncodedUnchanged(Golden golden) throws Exception {
         byte[] released = golden.released();
-        assertThat(EntryBytes.of(EntryCodec.decode(released))).isEqualTo(released);
-        assertThat(EntryBytes.of(golden.entry())).isEqualTo(released);
+        byte[] expected = released.clone();
+        // The second byte is the level. A released entry may have any level up to the baseline.
+        byte level = EntryBytes.of(golden.entry())[1];
+        assertThat(Math.max(level, FeatureLevel.BASELINE)).isEqualTo(Math.max(released[1], FeatureLevel.BASELINE));
+        expected[1] = level;
+        assertThat(EntryBytes.of(EntryCodec.decode(released))).isEqualTo(expected);
+        assertThat(EntryBytes.of(golden.entry())).isEqualTo(expected);
     }
 
     @ParameterizedTest
@@ -176,14 +180,13 @@ final class EntryCodecTest {
 
     @Test
     void entryHasTheFeatureLevelThatItsCommandsNeed() throws Exception {
-        Envelope old = new Envelope(
-                1, 1, 1, new Command.DropCopy(new ChunkId(new BlobId(1, 7), 0), new NodeId(1), OptionalLong.empty()));
-        List<Envelope> later = GoldenDrained.entry().commands();
+        Envelope ofStart = new Envelope(1, 1, 1, new Command.CloseSession(1));
+        Envelope regular = new Envelope(1, 2, 1, new Command.DeleteBucket(new BucketId(1)));
+        Envelope newer = new Envelope(1, 3, 1, new Command.ConfirmTime());
         assertThat(levelOf(List.of())).isEqualTo(1);
-        assertThat(levelOf(List.of(old))).isEqualTo(1);
-        Command<?> checked = new Command.DropCopy(new ChunkId(new BlobId(1, 7), 0), new NodeId(1), OptionalLong.of(5));
-        assertThat(levelOf(List.of(new Envelope(1, 1, 1, checked)))).isEqualTo(2);
-        assertThat(levelOf(List.of(later.get(0), old))).isEqualTo(2);
+        assertThat(levelOf(List.of(ofStart))).isEqualTo(1);
+        assertThat(levelOf(List.of(regular, ofStart))).isEqualTo(FeatureLevel.BASELINE);
+        assertThat(levelOf(List.of(newer, regular))).isEqualTo(13);
     }
 
     private static int levelOf(List<Envelope> commands) throws IOException {

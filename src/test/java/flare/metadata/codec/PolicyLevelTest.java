@@ -26,48 +26,8 @@ class PolicyLevelTest {
     @ParameterizedTest
     @ValueSource(
             strings = {
-                "'Action': 'flare:ManageOwnKeys'",
-                "'Action': ['s3:GetObject', 'FLARE:*Keys']",
-                "'NotAction': ['flare:?anage*']",
-                "'Action': '*OwnKeys'",
-                "'Action': 'f*:\\u004danageOwnKeys'",
-                "'\\u0041ction': 'flare:*k*'",
-                "'Resource': 'arn:aws:s3:::home/${ JWT:sub }/*'",
-                "'Resource': ['arn:aws:s3:::home/\\u0024{\\tjwt\\u003aemail}']",
-                "'Resource': 'arn:aws:s3:::home/${\\u2003jwt:sub}'",
-                "'Condition': {'StringEquals': {'\\u006awt:preferred_username': 'anna'}}",
-                "'Condition': {'StringLike': {'s3:prefix': ['a', '${jwt:sub}/*']}}"
-            })
-    void everySpellingOfANewActionOrClaimNeedsTheIdentityLevel(String fields) {
-        assertLevel(fields, FeatureLevel.IDENTITY);
-    }
-
-    @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "'Action': 'flare:Replicate'",
-                "'NotAction': 'FLARE:*cate'",
-                "'Action': ['flare:ManageOwnKeys', 'flare:\\u0052eplicate'], 'Resource': '${jwt:sub}'"
-            })
-    void everySpellingOfTheReplicateActionNeedsTheReplicaLevel(String fields) {
-        assertLevel(fields, FeatureLevel.REPLICAS);
-    }
-
-    @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "'Action': 's3:ListenBucketNotification', 'Principal': {'AWS': '*'}, 'Effect': 'Deny'",
-                "'Effect': 'Allow', 'NotAction': ['S3:LISTENBUCKETNOTIFICATION']",
-                "'Effect': 'Allow', 'Action': 's3:Listen*'"
-            })
-    void theListenActionNeedsTheChangesLevelWhereOlderVersionsRejectIt(String fields) {
-        assertLevel(fields, FeatureLevel.CHANGES);
-    }
-
-    @ParameterizedTest
-    @ValueSource(
-            strings = {
                 "'Action': 'flare:MinioCreateUser', 'Effect': 'Deny'",
+                "'\\u0041ction': 'flare:\\u004dinioCreateUser', 'Effect': 'Deny'",
                 "'Effect': 'Allow', 'NotAction': ['FLARE:*User*']"
             })
     void aDelegatedActionNeedsItsLevelWhereOlderVersionsRejectIt(String fields) {
@@ -83,10 +43,11 @@ class PolicyLevelTest {
                 "'Resource': 'arn:aws:s3:::home/${aws:username}/jwt:sub'",
                 "'Condition': {'StringEquals': {'s3:prefix': 'jwt:sub'}}",
                 "'Effect': 'Allow', 'Action': 's3:ListenBucketNotification'}, {'Effect': 'Deny', 'Action': 's3:List*'",
+                "'Effect': 'Deny', 'Action': ['flare:Replicate', 'FLARE:*Keys', 'flare:?anage*']",
                 "not JSON"
             })
-    void olderSyntaxWorksAtEveryLevel(String fields) {
-        assertLevel(fields, 1);
+    void olderSyntaxWorksAtTheBaseline(String fields) {
+        assertLevel(fields, FeatureLevel.BASELINE);
     }
 
     @Test

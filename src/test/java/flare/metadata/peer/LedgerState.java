@@ -1,10 +1,13 @@
 package flare.metadata.peer;
 
+import flare.metadata.ClusterSettings;
+import flare.metadata.ClusterState;
 import flare.metadata.Command;
 import flare.metadata.Command.CloseSession;
 import flare.metadata.Command.CreateBucket;
 import flare.metadata.Command.OpenSession;
 import flare.metadata.Command.RenewSession;
+import flare.metadata.FeatureLevel;
 import flare.metadata.Query;
 import flare.metadata.codec.Envelope;
 import flare.metadata.codec.LogTime;
@@ -29,6 +32,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -173,6 +177,10 @@ public final class LedgerState implements ReplicatedState {
     public synchronized <R> R query(Query<R> query) {
         if (query instanceof Query.GetProvisionalGap) {
             return (R) Optional.empty();
+        }
+        if (query instanceof Query.GetCluster) {
+            return (R) Optional.of(new ClusterState(
+                    new UUID(0, 1), FeatureLevel.SUPPORTED, 0, new ClusterSettings(1, 1 << 20, "round-robin")));
         }
         if (unreadable) {
             throw new UncheckedIOException(new IOException("block checksum mismatch"));

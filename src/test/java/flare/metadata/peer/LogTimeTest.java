@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 import static org.awaitility.Awaitility.await;
 
-import flare.metadata.ClusterSettings;
 import flare.metadata.Command;
+import flare.metadata.NewCluster;
 import flare.metadata.Query;
 import flare.model.BucketName;
 import flare.testing.FreePorts;
@@ -23,7 +23,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
@@ -49,7 +48,7 @@ class LogTimeTest {
     void aLeaderWithAWrongClockDoesNotMoveLogTime() throws Exception {
         try {
             startAll();
-            submit(new Command.InitCluster(UUID.randomUUID(), new ClusterSettings(1, 8 << 20, "round-robin")));
+            NewCluster.initialize(any());
             String leader = leader();
             SetClock clock = Objects.requireNonNull(clocks.get(leader));
             Instant before = created();

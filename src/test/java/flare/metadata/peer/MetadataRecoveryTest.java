@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import flare.cli.FlareCommand;
-import flare.metadata.ClusterSettings;
 import flare.metadata.Command;
+import flare.metadata.NewCluster;
 import flare.metadata.Query;
 import flare.metadata.RaftPeerView;
 import flare.metadata.files.StoppedPeer;
@@ -25,7 +25,6 @@ import java.util.Objects;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -59,8 +58,7 @@ class MetadataRecoveryTest {
     static void writeAndStop() throws Exception {
         cluster = new RaftCluster(original, 3);
         startAll("a", "b", "c");
-        get(peer("a")
-                .submit(new Command.InitCluster(UUID.randomUUID(), new ClusterSettings(1, 1 << 23, "round-robin"))));
+        NewCluster.initialize(peer("a"));
         write(peer("a"), "early");
         cluster.stopAll();
         copy(meta(original, "b"), original.resolve("b-early"));

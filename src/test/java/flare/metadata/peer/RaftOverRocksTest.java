@@ -11,6 +11,7 @@ import flare.metadata.Command;
 import flare.metadata.Command.NewContent;
 import flare.metadata.FeatureLevel;
 import flare.metadata.FsckReport;
+import flare.metadata.NewCluster;
 import flare.metadata.Query;
 import flare.metadata.group.RaftTransport;
 import flare.metadata.raft.LiveState;
@@ -20,10 +21,8 @@ import flare.metadata.state.RocksState;
 import flare.model.BlobId;
 import flare.model.BucketId;
 import flare.model.BucketName;
-import flare.model.ChunkId;
 import flare.model.Fault;
 import flare.model.FlareException;
-import flare.model.NodeId;
 import flare.model.ObjectAttributes;
 import flare.model.ObjectInfo;
 import flare.model.ObjectKey;
@@ -139,9 +138,6 @@ class RaftOverRocksTest {
             Command<Command.Done> outdated = new Command.Conditional(
                     new SettingCondition(setting, Optional.of("outdated")),
                     new Command.SetVersioning(bucket(metadata), true));
-            for (int level = 2; level < FeatureLevel.CONDITIONAL_SETTINGS; level++) {
-                blocking.submit(new Command.RaiseFeatureLevel(level));
-            }
 
             blocking.submit(outdated);
             assertThat(blocking.read(new Query.GetSettingEtag(setting))).isPresent();
@@ -157,9 +153,7 @@ class RaftOverRocksTest {
         try (RaftMetadata metadata = start()) {
             BlockingMetadata blocking = new BlockingMetadata(metadata, Duration.ofSeconds(20));
             bucket(metadata);
-            for (int level = 2; level < TimeGaps.FEATURE_LEVEL; level++) {
-                blocking.submit(new Command.RaiseFeatureLevel(level));
-            }
+
             BucketId vault = blocking.submit(new Command.CreateBucket(new BucketName("vault"), "", Map.of(), true));
             ObjectInfo info = put(metadata, vault, "key", WriteCondition.NONE).get(20, SECONDS);
             var version = Optional.of(info.versionId());
@@ -207,6 +201,7 @@ class RaftOverRocksTest {
     @Test
     void rejectsACommandThatMustNotReachTheLog() throws Exception {
         try (RaftMetadata metadata = start()) {
+            bucket(metadata);
             CompletableFuture<Boolean> freed = metadata.submit(new Command.FreeBlob(new BlobId(1, 1), 0, 1))
                     .toCompletableFuture();
             assertThat(freed)
@@ -220,19 +215,16 @@ class RaftOverRocksTest {
 
     @Test
     void proposesNothingAboveTheClustersFeatureLevel() throws Exception {
-        Command<Command.Done> drain = new Command.DrainNode(new NodeId(1), 99);
-        Command<Command.Done> retire =
-                new Command.RetireCopy(new ChunkId(new BlobId(1, 1), 0), new NodeId(1), List.of(), 99);
+        Command<?> create = new Command.CreateBucket(new BucketName("early"));
         try (RaftMetadata metadata = start()) {
-            bucket(metadata);
-            assertThat(refusal(metadata, drain).fault()).isEqualTo(Fault.NOT_IMPLEMENTED);
-            // The older command that replaces it is not fenced by a term.
-            assertThat(refusal(metadata, retire)).hasMessageContaining("no longer exists");
-            metadata.submit(new Command.RaiseFeatureLevel(2))
-                    .toCompletableFuture()
-                    .get(20, SECONDS);
-            assertThat(refusal(metadata, drain)).hasMessageContaining("the command was issued in term 99");
-            assertThat(refusal(metadata, retire)).hasMessageContaining("the command was issued in term 99");
+            BlockingMetadata blocking = new BlockingMetadata(metadata, Duration.ofSeconds(20));
+            blocking.submit(new Command.InitCluster(UUID.randomUUID(), new ClusterSettings(1, 8 << 20, "round-robin")));
+            for (int level = 2; level <= FeatureLevel.BASELINE; level++) {
+                assertThat(refusal(metadata, create).fault()).isEqualTo(Fault.UNAVAILABLE);
+                blocking.submit(new Command.RaiseFeatureLevel(level));
+            }
+            blocking.submit(create);
+            assertThat(refusal(metadata, new Command.ConfirmTime()).fault()).isEqualTo(Fault.NOT_IMPLEMENTED);
         }
     }
 
@@ -249,9 +241,7 @@ class RaftOverRocksTest {
     }
 
     private static BucketId bucket(RaftMetadata metadata) throws Exception {
-        metadata.submit(new Command.InitCluster(UUID.randomUUID(), new ClusterSettings(1, 8 << 20, "round-robin")))
-                .toCompletableFuture()
-                .get(20, SECONDS);
+        NewCluster.initialize(metadata);
         return metadata.read(new Query.FindBucket(NAME))
                 .toCompletableFuture()
                 .get(10, SECONDS)

@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 
 import flare.metadata.ClusterSettings;
 import flare.metadata.Command;
+import flare.metadata.NewCluster;
 import flare.metadata.Query;
 import flare.metadata.codec.Envelope;
 import flare.metadata.peer.RaftCluster;
@@ -283,9 +284,7 @@ class DamagedStateTest {
     }
 
     private static BucketId bucket(RaftMetadata metadata) throws Exception {
-        metadata.submit(new Command.InitCluster(UUID.randomUUID(), new ClusterSettings(1, 8 << 20, "round-robin")))
-                .toCompletableFuture()
-                .get(20, SECONDS);
+        NewCluster.initialize(metadata);
         return metadata.read(new Query.FindBucket(new BucketName("object")))
                 .toCompletableFuture()
                 .get(10, SECONDS)

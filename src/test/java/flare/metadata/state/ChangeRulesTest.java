@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import flare.metadata.ChangeCommand;
 import flare.metadata.ChangeQuery;
 import flare.metadata.Command;
-import flare.metadata.FeatureLevel;
 import flare.metadata.FsckRepair;
 import flare.metadata.codec.CommandSpec.Trait;
 import flare.metadata.codec.CommandSpecs;
@@ -57,7 +56,7 @@ class ChangeRulesTest extends VersionRulesFixture {
 
     @BeforeEach
     void raiseFeatureLevel() throws Exception {
-        for (int level = 2; level <= FeatureLevel.CHANGES; level++) {
+        for (int level = 2; level <= 11; level++) {
             accept(new Command.RaiseFeatureLevel(level));
         }
     }

@@ -31,7 +31,7 @@ abstract class HistoryFixture extends VersionRulesFixture {
 
     @BeforeEach
     void enableHistory() throws Exception {
-        for (int level = 2; level <= FeatureLevel.HISTORY; level++) {
+        for (int level = 2; level <= FeatureLevel.BASELINE; level++) {
             accept(new Command.RaiseFeatureLevel(level));
         }
         accept(new Command.CountSpace(1000, TERM));

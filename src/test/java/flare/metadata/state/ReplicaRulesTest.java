@@ -3,7 +3,6 @@ package flare.metadata.state;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import flare.metadata.Command;
-import flare.metadata.FeatureLevel;
 import flare.metadata.Query;
 import flare.metadata.codec.EntryCodec;
 import flare.metadata.fsck.Fsck;
@@ -38,9 +37,7 @@ class ReplicaRulesTest extends VersionRulesFixture {
 
     @BeforeEach
     void markTheBucket() throws Exception {
-        for (int level = state.query(new Query.GetCluster()).orElseThrow().featureLevel() + 1;
-                level <= FeatureLevel.REPLICAS;
-                level++) {
+        for (int level = state.query(new Query.GetCluster()).orElseThrow().featureLevel() + 1; level <= 10; level++) {
             accept(new Command.RaiseFeatureLevel(level));
         }
         accept(new Command.SetDocument(BUCKET, DocumentKind.IMPORT, Optional.of(RandomReplicas.MARK)));

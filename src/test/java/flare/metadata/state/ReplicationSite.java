@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import flare.metadata.ChangeCommand;
 import flare.metadata.Command;
-import flare.metadata.FeatureLevel;
 import flare.metadata.Query;
 import flare.metadata.codec.Envelope;
 import flare.metadata.codec.Outcome;
@@ -49,9 +48,7 @@ final class ReplicationSite extends VersionRulesFixture implements AutoCloseable
 
     ReplicationSite(Path directory, int number) throws Exception {
         start(Files.createDirectory(directory.resolve("site" + number)), new UUID(1, number));
-        for (int level = state.query(new Query.GetCluster()).orElseThrow().featureLevel() + 1;
-                level <= FeatureLevel.CHANGES;
-                level++) {
+        for (int level = state.query(new Query.GetCluster()).orElseThrow().featureLevel() + 1; level <= 11; level++) {
             accept(new Command.RaiseFeatureLevel(level));
         }
         pass(Duration.ofDays(1));

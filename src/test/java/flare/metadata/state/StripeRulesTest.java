@@ -1,14 +1,12 @@
 package flare.metadata.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import flare.metadata.ClusterSettings;
 import flare.metadata.Command;
 import flare.metadata.FeatureLevel;
 import flare.metadata.Query;
 import flare.metadata.WorkerCursor;
-import flare.metadata.codec.CommandSpecs;
 import flare.model.Checksum;
 import flare.model.Fault;
 import flare.model.NodeId;
@@ -34,7 +32,7 @@ class StripeRulesTest extends StripeRulesFixture {
     private static final CodingPolicy AUTO = new CodingPolicy(Optional.of(SCHEME), true, FailureDomain.DISK);
 
     @Test
-    void nothingCodedIsProposedOrAppliedBelowItsFeatureLevel() throws Exception {
+    void nothingCodedIsAppliedBelowItsFeatureLevel() throws Exception {
         raiseLevel(FeatureLevel.ERASURE_CODING - 1);
         UploadRef upload = new UploadRef(
                 BUCKET,
@@ -52,13 +50,8 @@ class StripeRulesTest extends StripeRulesFixture {
                 new Command.SetCoding(AUTO, OptionalLong.empty()),
                 drop(0, 1, 2, 3, 4));
         for (Command<?> command : commands) {
-            assertThatThrownBy(() -> propose(command)).hasMessageContaining("needs feature level 6");
             reject(Fault.CONFLICT, command);
         }
-    }
-
-    private static <R> void propose(Command<R> command) {
-        CommandSpecs.of(command).allowedAt(FeatureLevel.ERASURE_CODING - 1, command);
     }
 
     @Test

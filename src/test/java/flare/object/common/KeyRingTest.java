@@ -245,13 +245,4 @@ class KeyRingTest {
         assertThat(await(one).wrapped().masterKey())
                 .isEqualTo(await(other).wrapped().masterKey());
     }
-
-    @Test
-    void rejectsEncryptionBelowItsFeatureLevel() {
-        KeyRing ring = process("a", new InMemoryMetadata(SETTINGS, System::currentTimeMillis, 3));
-        CustomerKey own = CustomerKey.of(new byte[CustomerKey.BYTES]);
-
-        assertThat(fault(ring.newKey(Encryption.SSE_S3))).isEqualTo(Fault.NOT_IMPLEMENTED);
-        assertThat(fault(ring.newKey(new Encryption(Optional.of(own))))).isEqualTo(Fault.NOT_IMPLEMENTED);
-    }
 }

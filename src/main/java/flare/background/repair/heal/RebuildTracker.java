@@ -3,7 +3,6 @@ package flare.background.repair.heal;
 import flare.background.worker.BlockingMetadata;
 import flare.background.worker.Worker;
 import flare.metadata.Command;
-import flare.metadata.FeatureLevel;
 import flare.metadata.Query;
 import flare.metadata.RebuildProgress;
 import flare.model.NodeId;
@@ -125,11 +124,7 @@ public final class RebuildTracker implements Worker {
                 running.map(RebuildProgress::workedMillis).orElse(0L)
                         + Duration.ofNanos(unsavedNanos).toMillis(),
                 clock.millis());
-        if (metadata.read(new Query.GetCluster())
-                .filter(cluster -> cluster.featureLevel() >= FeatureLevel.PROTECTION_RECORDS)
-                .isPresent()) {
-            metadata.submit(new Command.SaveCursor(RebuildProgress.CURSOR, progress.toCursor(), term));
-        }
+        metadata.submit(new Command.SaveCursor(RebuildProgress.CURSOR, progress.toCursor(), term));
         running = progress.isFinished() ? Optional.empty() : Optional.of(progress);
         unsavedBytes = 0;
         unsavedNanos = 0;

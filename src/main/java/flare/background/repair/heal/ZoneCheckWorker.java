@@ -4,7 +4,6 @@ import flare.background.worker.BlockingMetadata;
 import flare.background.worker.Worker;
 import flare.config.RepairSettings;
 import flare.metadata.Command;
-import flare.metadata.FeatureLevel;
 import flare.metadata.Query;
 import flare.metadata.WorkerCursor;
 import flare.model.ChunkId;
@@ -91,11 +90,7 @@ public final class ZoneCheckWorker implements Worker {
                 .map(NodeInfo::zone)
                 .toList();
         long distinct = zones.stream().distinct().count();
-        return distinct > 1
-                && distinct < zones.size()
-                && metadata.read(new Query.GetCluster())
-                        .filter(cluster -> cluster.featureLevel() >= FeatureLevel.PROTECTION_RECORDS)
-                        .isPresent();
+        return distinct > 1 && distinct < zones.size();
     }
 
     private Step scanPage() {

@@ -3,9 +3,7 @@ package flare.background.repair.nodes;
 import flare.background.worker.BlockingMetadata;
 import flare.data.health.NodeView;
 import flare.metadata.ClusterSettings;
-import flare.metadata.ClusterState;
 import flare.metadata.Command;
-import flare.metadata.FeatureLevel;
 import flare.metadata.Query;
 import flare.metadata.WorkerCursor;
 import flare.model.Fault;
@@ -71,8 +69,8 @@ public final class FormerNodeDrain {
     }
 
     private boolean mayDrain() {
-        ClusterState cluster = metadata.read(new Query.GetCluster()).orElseThrow();
-        ClusterSettings current = cluster.settings();
+        ClusterSettings current =
+                metadata.read(new Query.GetCluster()).orElseThrow().settings();
         ProtectionGoal goal = configured.withoutChosen(metadata, current);
         int needed = Stream.concat(
                         current.coding().scheme().stream(),
@@ -85,7 +83,6 @@ public final class FormerNodeDrain {
                 .count();
         return others >= needed
                 && (current.wantedCopies() > 1 || goal.lacksRedundancy(current))
-                && cluster.featureLevel() >= FeatureLevel.LOCAL_PEERS
                 && !metadata.isPaused(WorkerCursor.RECLAIM);
     }
 

@@ -263,7 +263,7 @@ public final class NodeWatch implements Worker {
         try {
             metadata.submit(command);
         } catch (FlareException e) {
-            if (e.fault() != Fault.CONFLICT && e.fault() != Fault.NOT_IMPLEMENTED) {
+            if (e.fault() != Fault.CONFLICT) {
                 throw e;
             }
             rejections.add(rejectionPrefix + e.getMessage());

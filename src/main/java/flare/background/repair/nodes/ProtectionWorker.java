@@ -6,7 +6,6 @@ import flare.data.health.NodeView;
 import flare.metadata.ClusterSettings;
 import flare.metadata.ClusterState;
 import flare.metadata.Command;
-import flare.metadata.FeatureLevel;
 import flare.metadata.Query;
 import flare.metadata.RecodeProgress;
 import flare.metadata.WorkerCursor;
@@ -82,13 +81,7 @@ public final class ProtectionWorker implements Worker {
         }
         ClusterSettings current = cluster.get().settings();
         ProtectionGoal goal = configured.withoutChosen(metadata, current);
-        if (cluster.get().featureLevel() < FeatureLevel.LOCAL_PEERS) {
-            return idle(
-                    goal.lacksRedundancy(current)
-                            ? "more redundancy needs feature level " + FeatureLevel.LOCAL_PEERS + ". "
-                                    + FeatureLevel.HOW_TO_RAISE
-                            : "");
-        }
+
         List<Query.NodeUsage> usages = metadata.read(new Query.ListNodes());
         List<ActiveDisks.Node> all = usages.stream()
                 .map(usage -> AutoCodingWorker.toDisk(

@@ -1,7 +1,6 @@
 package flare.metadata.codec;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import flare.metadata.ChangeCommand;
 import flare.metadata.Command;
@@ -17,16 +16,8 @@ import java.util.HexFormat;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** Tests that change logs leave no trace in the Raft log of an older cluster, or of a bucket without readers (EV3). */
-class ChangeLevelsTest {
-
-    @Test
-    void everyChangeCommandNeedsLevel11() {
-        assertThat(GoldenChanges.entry().commands())
-                .filteredOn(envelope -> envelope.command() instanceof ChangeCommand)
-                .isNotEmpty()
-                .allSatisfy(envelope -> assertRejected(envelope.command()));
-    }
+/** Tests that change logs leave no trace in the Raft log of a bucket without readers (EV3). */
+class ChangeCausesTest {
 
     @Test
     void goldenRowsContainEveryKindOfChangeRow() {
@@ -69,10 +60,5 @@ class ChangeLevelsTest {
 
         assertThat(CommandSpecs.of(sent).level(sent)).isEqualTo(13);
         assertThat(ChangeCodec.decode(ChangeCodec.encode(cause))).isEqualTo(cause);
-    }
-
-    private static <R> void assertRejected(Command<R> command) {
-        assertThatThrownBy(() -> CommandSpecs.of(command).allowedAt(10, command))
-                .hasMessageContaining("needs feature level 11");
     }
 }

@@ -8,6 +8,7 @@ import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import flare.config.PlacementSettings.Strategy;
 import flare.metadata.Command.WorkerAction;
+import flare.metadata.FeatureLevel;
 import flare.metadata.wire.Operation;
 import flare.model.BucketInfo.DocumentKind;
 import flare.model.ChecksumAlgorithm;
@@ -17,7 +18,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.Collection;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
@@ -29,20 +29,13 @@ import org.apache.ratis.thirdparty.com.google.protobuf.Message;
 import org.junit.jupiter.api.Test;
 
 /**
- * Checks that everything unknown to feature level 2 declares a higher level. Otherwise it would reach an old process
- * during an upgrade and stop it. The fixture {@code level-2-knows.txt} lists what level 2 can read, and must never
- * change.
+ * Checks that everything unknown to the baseline declares a higher feature level. Otherwise it would reach an old process
+ * during an upgrade and stop it. The fixture {@code level-12-knows.txt} lists the field numbers and constants that the
+ * release at that level can read, and must never change.
  */
-class NewerThanLevel2Test {
+class NewerThanBaselineTest {
 
-    private static final int LEVEL = 2;
-
-    /** The fixture lists these fields under their former names, which are not part of the encoding. */
-    private static final Map<String, String> RENAMED = Map.of(
-            "Operation.order_worker", "Operation.control_worker",
-            "OrderWorkerOrder.order", "OrderWorkerOrder.action",
-            "SetClusterSettingsOrder.wanted_copies", "SetClusterSettingsOrder.copies",
-            "SetClusterSettingsOrder.placement_strategy", "SetClusterSettingsOrder.strategy");
+    private static final int LEVEL = FeatureLevel.BASELINE;
 
     private final Set<String> known = known();
 
@@ -68,23 +61,12 @@ class NewerThanLevel2Test {
 
     @Test
     void newEnumValuesDeclareAHigherLevel() {
-        for (DocumentKind kind : DocumentKind.values()) {
-            assertThat(kind.since() > LEVEL || known.contains("DocumentKind." + kind))
-                    .as("%s", kind)
-                    .isTrue();
-        }
-        for (ChecksumAlgorithm algorithm : ChecksumAlgorithm.values()) {
-            assertThat(algorithm.since() > LEVEL || known.contains("ChecksumAlgorithm." + algorithm))
-                    .as("%s", algorithm)
-                    .isTrue();
-        }
-        // These enums have no feature levels yet. A new value must add one, and the command specs must check it.
+        // These enums have no feature levels. A new value must add one, and the command specs must check it.
         assertThat(known)
                 .containsAll(names(NodeState.values()))
-                // The fixture lists WorkerAction under its former class name.
-                .containsAll(Stream.of(WorkerAction.values())
-                        .map(action -> "WorkerOrder." + action)
-                        .toList())
+                .containsAll(names(DocumentKind.values()))
+                .containsAll(names(ChecksumAlgorithm.values()))
+                .containsAll(names(WorkerAction.values()))
                 .containsAll(names(Strategy.values()));
     }
 
@@ -119,7 +101,7 @@ class NewerThanLevel2Test {
             return;
         }
         for (FieldDescriptor field : type.getFields()) {
-            fields.add(type.getName() + "." + field.getName());
+            fields.add(type.getName() + "." + field.getNumber());
             if (field.getJavaType() == FieldDescriptor.JavaType.MESSAGE) {
                 collect(field.getMessageType(), seen, fields);
             }
@@ -129,7 +111,7 @@ class NewerThanLevel2Test {
     private static Set<String> used(Message message) {
         Set<String> fields = new TreeSet<>();
         message.getAllFields().forEach((field, value) -> {
-            fields.add(message.getDescriptorForType().getName() + "." + field.getName());
+            fields.add(message.getDescriptorForType().getName() + "." + field.getNumber());
             for (Object one : value instanceof Collection<?> many ? many : Set.of(value)) {
                 if (one instanceof Message part) {
                     fields.addAll(used(part));
@@ -140,10 +122,10 @@ class NewerThanLevel2Test {
     }
 
     private static Set<String> known() {
-        try (InputStream stream = NewerThanLevel2Test.class.getResourceAsStream("/flare/metadata/level-2-knows.txt")) {
+        try (InputStream stream =
+                NewerThanBaselineTest.class.getResourceAsStream("/flare/metadata/level-12-knows.txt")) {
             return new String(Objects.requireNonNull(stream).readAllBytes(), StandardCharsets.UTF_8)
                     .lines()
-                    .map(name -> RENAMED.getOrDefault(name, name))
                     .collect(Collectors.toSet());
         } catch (IOException e) {
             throw new AssertionError(e);
