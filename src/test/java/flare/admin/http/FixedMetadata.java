@@ -5,6 +5,7 @@ import flare.metadata.ClusterState;
 import flare.metadata.Command;
 import flare.metadata.FeatureLevel;
 import flare.metadata.FsckReport;
+import flare.metadata.HistoryQuery;
 import flare.metadata.Metadata;
 import flare.metadata.Query;
 import flare.metadata.RaftChange;
@@ -74,6 +75,16 @@ final class FixedMetadata implements Metadata {
     @Override
     @SuppressWarnings("unchecked") // the result type matches the command
     public <R> CompletionStage<R> submit(Command<R> command, Duration limit) {
+        if (command instanceof Command.SetClusterSettings set && set.copies().isPresent()) {
+            ClusterSettings current = cluster.settings();
+            try {
+                current.coding()
+                        .requireEnoughCopies(
+                                current.wantedCopies(), set.copies().get());
+            } catch (FlareException e) {
+                return CompletableFuture.failedStage(e);
+            }
+        }
         submitted.add(command);
         if (command instanceof Command.SetNodeState set && set.state() == NodeState.REMOVED) {
             return CompletableFuture.failedStage(
@@ -156,6 +167,9 @@ final class FixedMetadata implements Metadata {
         }
         if (query instanceof Query.GetStripeCounts) {
             return stripes;
+        }
+        if (query instanceof HistoryQuery.ListHistories) {
+            return new HistoryQuery.HistoryPage(List.of(), Optional.empty());
         }
         if (query instanceof Query.ListRepairs) {
             return List.of();
