@@ -26,11 +26,6 @@ public abstract class ForwardingMetadata implements Metadata {
     }
 
     @Override
-    public <R> CompletionStage<R> submitInSession(long session, Command<R> command, Duration limit) {
-        return target.get().submitInSession(session, command, limit);
-    }
-
-    @Override
     public <R> CompletionStage<R> read(Query<R> query) {
         return target.get().read(query);
     }

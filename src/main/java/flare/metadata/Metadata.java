@@ -40,14 +40,6 @@ public interface Metadata {
     <R> CompletionStage<R> submit(Command<R> command, Duration limit);
 
     /**
-     * Like {@link #submit(Command, Duration)}, but fails with UNAVAILABLE if this process no longer has the given session.
-     * The command therefore cannot take effect after another process has seen the end of that session.
-     */
-    default <R> CompletionStage<R> submitInSession(long session, Command<R> command, Duration limit) {
-        throw new UnsupportedOperationException("This implementation has no sessions");
-    }
-
-    /**
      * Runs a query on a state that includes everything committed before the call (a linearizable read). Fails with the
      * query's own errors, or with UNAVAILABLE if the leader cannot be confirmed in time (I11).
      */

@@ -34,13 +34,6 @@ public final class MeteredMetadata extends ForwardingMetadata {
     }
 
     @Override
-    public <R> CompletionStage<R> submitInSession(long session, Command<R> command, Duration limit) {
-        long begin = begin(commands);
-        return super.submitInSession(session, command, limit)
-                .whenComplete((result, failure) -> end(commands, commits, begin));
-    }
-
-    @Override
     public <R> CompletionStage<R> read(Query<R> query) {
         long begin = begin(queries);
         return super.read(query).whenComplete((result, failure) -> end(queries, reads, begin));

@@ -1,5 +1,6 @@
 package flare.node;
 
+import flare.node.startup.UpgradeRecord;
 import flare.admin.ApiProcess;
 import flare.admin.ClusterTrace;
 import flare.admin.KeyAdministration;
@@ -17,26 +18,21 @@ import flare.auth.iam.SessionIssuer;
 import flare.auth.iam.UserService;
 import flare.auth.oidc.BrowserLogins;
 import flare.auth.oidc.Providers;
-import flare.background.housekeeping.UpgradeTimeWorker;
 import flare.background.repair.Repair;
-import flare.background.worker.BlockingMetadata;
 import flare.config.Settings;
 import flare.data.wire.ConnectedDataNodes;
 import flare.data.wire.DataNodeClients;
 import flare.http.tls.ServedCertificate;
 import flare.metadata.ClusterState;
-import flare.metadata.Command;
 import flare.metadata.FeatureLevel;
 import flare.metadata.Metadata;
 import flare.metadata.Query;
 import flare.metadata.StartupWrites;
-import flare.metadata.WorkerCursor;
 import flare.node.disks.ManagedDisks;
 import flare.node.process.Await;
 import flare.node.process.ShutdownStack;
 import flare.node.startup.DirectoryBuckets;
 import flare.node.startup.RootCredentialsFlag;
-import flare.node.startup.StartupRequests;
 import flare.object.ReclaimableSpace;
 import flare.object.common.ObjectEnvironment;
 import flare.object.service.MetadataBucketService;
@@ -52,7 +48,6 @@ import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.DispatcherSelector;
@@ -116,7 +111,10 @@ final class ApiRole {
         checkCredentials(local);
         UserService users = new UserService(metadata, settings.object().commitTimeout());
         RepairFactory repairFactory = new RepairFactory(system, settings, metrics, opened, shutdown);
-        trackUpgradeTime(state.featureLevel(), users, writes, repairFactory);
+        shutdown.runInterruptibly(() -> {
+            UpgradeRecord.submitIfNeeded(opened.initial(), metadata, users, writes);
+            return true;
+        });
         if (!opened.raft().isReadOnly()) {
             // Node updates are rejected until these writes commit. Waiting here is faster than a retry.
             Await.done("Recording the start", writes.whenCommitted(), WRITE_WAIT);
@@ -263,36 +261,6 @@ final class ApiRole {
                     opened.startupWrites());
             return true;
         });
-    }
-
-    private boolean isUpgradeTimePending() {
-        return shutdown.runInterruptibly(
-                () -> StartupRequests.READS.retry(() -> UpgradeTimeWorker.isPending(opened.metadata())));
-    }
-
-    private void trackUpgradeTime(int level, UserService users, StartupWrites writes, RepairFactory repair) {
-        boolean followsOlderVersion = opened.initial().isUpgrading() || isUpgradeTimePending();
-        if (followsOlderVersion && level >= FeatureLevel.IDENTITY) {
-            recordUpgrade(users, writes);
-        }
-        if (followsOlderVersion || level < FeatureLevel.REVOCATIONS) {
-            repair.withLeaderWorker(term -> new UpgradeTimeWorker(
-                    new BlockingMetadata(opened.metadata(), settings.repair().callTimeout()),
-                    term,
-                    () -> opened.metadata().status().voters(),
-                    () -> users.recordUpgradeNow(term)));
-        }
-    }
-
-    private void recordUpgrade(UserService users, StartupWrites writes) {
-        users.recordUpgrade(writes);
-        if (opened.initial().upgradedByRestore()) {
-            CompletionStage<Void> recorded = writes.whenCommitted();
-            var clearFlag = new Command.ControlWorker(WorkerCursor.RESTORED_UPGRADE, Command.WorkerAction.RESUME);
-            writes.submit(
-                    "finish the upgrade of the restored metadata",
-                    () -> recorded.thenCompose(done -> opened.metadata().submit(clearFlag)));
-        }
     }
 
     /** Logs the numbers of the nodes whose disks are no longer listed, which only the metadata knows. */

@@ -130,13 +130,18 @@ public final class InMemoryMetadata implements Metadata {
                 apply(0, new Command.OpenSession(Command.OpenSession.processOf(process), Optional.empty())));
     }
 
-    @Override
-    public synchronized <R> CompletionStage<R> submit(Command<R> command, Duration limit) {
-        return submitInSession(session.number, command, limit);
+    /** Applies a command without checking the feature level, like a log entry that an earlier version has written. */
+    public synchronized void replay(Command<?> command) {
+        apply(session.number, command);
     }
 
     @Override
-    public synchronized <R> CompletionStage<R> submitInSession(long sessionId, Command<R> command, Duration limit) {
+    public synchronized <R> CompletionStage<R> submit(Command<R> command, Duration limit) {
+        return submitInSession(session.number, command);
+    }
+
+    /** Applies a command of another process, whose session comes from {@link #openSession}. */
+    public synchronized <R> CompletionStage<R> submitInSession(long sessionId, Command<R> command) {
         if (unavailable) {
             return CompletableFuture.failedFuture(new FlareException(Fault.UNAVAILABLE, "no leader"));
         }

@@ -27,22 +27,14 @@ record CursorStore(IdentityStore store) {
         return store.metadata().readStale(new Query.GetWorker(workerName(key))).thenApply(Query.WorkerState::cursor);
     }
 
-    long term() {
-        return store.metadata().status().term();
-    }
-
-    /** Fails with CONFLICT unless the write commits in the given Raft term. */
-    CompletionStage<Void> saveInTerm(String key, WorkerCursor value, long term) {
-        return store.submit(new Command.SaveCursor(workerName(key), value, term));
-    }
-
     CompletionStage<Void> save(String key, WorkerCursor value) {
         return save(key, value, SAVE_ATTEMPTS);
     }
 
     /** Retries after a conflict, which means that this process did not know the current term. */
     private CompletionStage<Void> save(String key, WorkerCursor value, int attempts) {
-        return saveInTerm(key, value, term()).exceptionallyCompose(failure -> {
+        long term = store.metadata().status().term();
+        return store.submit(new Command.SaveCursor(workerName(key), value, term)).exceptionallyCompose(failure -> {
             if (attempts > 1
                     && FlareException.unwrap(failure) instanceof FlareException known
                     && known.fault() == Fault.CONFLICT) {
@@ -56,7 +48,7 @@ record CursorStore(IdentityStore store) {
     }
 
     /** Encodes a hash of the key in letters, because the name of a worker cannot contain digits. */
-    static String workerName(String key) {
+    private static String workerName(String key) {
         StringBuilder name = new StringBuilder("revocation-");
         UUID.nameUUIDFromBytes(key.getBytes(StandardCharsets.UTF_8))
                 .toString()

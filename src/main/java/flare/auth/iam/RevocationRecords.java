@@ -1,5 +1,6 @@
 package flare.auth.iam;
 
+import java.time.Instant;
 import flare.auth.iam.UserService.TokenCutoffs;
 import flare.metadata.Command;
 import flare.metadata.FeatureLevel;
@@ -13,18 +14,16 @@ import flare.model.user.SessionSecret;
 import flare.model.user.UserInfo;
 import flare.model.user.UserName;
 import java.time.Duration;
-import java.time.InstantSource;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.LongFunction;
-import java.util.function.ToLongFunction;
 
 /**
- * Stores the facts about revocations that the rows of users lack. Below {@link FeatureLevel#REVOCATIONS}, those rows have
- * no revocation times.
+ * Stores the facts about revocations that the rows of users lack. Most records were written below
+ * {@link FeatureLevel#REVOCATIONS}, when those rows had no revocation times. They are still read, because revoked tokens
+ * would otherwise become valid, and they cannot be converted, because their keys are hashes.
  */
 final class RevocationRecords {
 
@@ -36,122 +35,56 @@ final class RevocationRecords {
     private final CursorStore cursors;
     private final ReducingLogins reducingLogins;
     private final UpgradeTime upgradeTime;
-    private final InstantSource clock;
 
-    RevocationRecords(IdentityStore store, UpgradeTime upgradeTime, InstantSource clock) {
+    RevocationRecords(IdentityStore store, UpgradeTime upgradeTime) {
         this.store = store;
         this.cursors = new CursorStore(store);
         this.reducingLogins = new ReducingLogins(cursors);
         this.upgradeTime = upgradeTime;
-        this.clock = clock;
     }
 
-    CompletionStage<Boolean> areNeeded() {
-        return store.featureLevel().thenApply(level -> level < FeatureLevel.REVOCATIONS);
-    }
-
-    /** Must complete before the revocation is submitted, so that no token is accepted between the two. */
+    /**
+     * Below {@link FeatureLevel#SKEWED_REVOCATIONS}, records a cutoff that covers a provider's clock that is ahead, which the
+     * cutoff in the user's row does not. Must complete before the revocation is submitted, so that no token is accepted between the two.
+     */
     CompletionStage<Void> record(CanonicalId id, Command<?> revocation) {
-        return store.read(new Query.GetUser(id))
-                .thenCompose(found -> found.filter(
-                                user -> lockPurpose(user, revocation).isPresent())
-                        .map(user -> store.featureLevel().thenCompose(level -> record(user, revocation, level)))
-                        .orElseGet(RevocationRecords::done));
+        return store.featureLevel()
+                .thenCompose(level -> level < FeatureLevel.SKEWED_REVOCATIONS
+                        ? store.read(new Query.GetUser(id))
+                                .thenCompose(found -> found.map(user -> record(user, revocation))
+                                        .orElseGet(CompletableFuture::allOf))
+                        : CompletableFuture.allOf());
     }
 
-    private CompletionStage<Void> record(UserInfo user, Command<?> revocation, int level) {
-        if (level < FeatureLevel.REVOCATIONS) {
-            return ifNeeded(nowMillis -> save(user, revocation, nowMillis)
-                    .thenCompose(saved -> reducingLogins.limit(user, nowMillis + MAX_CLOCK_SKEW.toMillis())));
+    private CompletionStage<Void> record(UserInfo user, Command<?> revocation) {
+        boolean endsSessions = revocation instanceof IdentityCommand.SetSessionSecret;
+        if (user.origin().isEmpty() && !endsSessions) {
+            // A local user has no grants from tokens, and may be created again with the same id.
+            return CompletableFuture.allOf();
         }
+        String key = endsSessions || revocation instanceof Command.RemoveUser
+                ? endedKey(account(user))
+                : withdrawnKey(account(user));
         // The first write advances the log time, which may be old in an idle cluster.
-        return level < FeatureLevel.SKEWED_REVOCATIONS
-                ? saveWithSkew(user, revocation).thenCompose(saved -> saveWithSkew(user, revocation))
-                : done();
+        return raiseCutoff(key, user).thenCompose(saved -> raiseCutoff(key, user));
     }
 
-    /** Covers a provider's clock that is ahead, which the cutoff in the user's row does not at this level. */
-    private CompletionStage<Void> saveWithSkew(UserInfo user, Command<?> revocation) {
+    /**
+     * Keeps a stored cutoff that is later than the new one, but at most by {@link #MAX_CLOCK_SKEW}. This tolerates ordinary
+     * clock skew, and lets a repeated revocation correct a cutoff that is far in the future.
+     */
+    private CompletionStage<Void> raiseCutoff(String key, UserInfo user) {
         return store.read(new Query.GetTime())
-                .thenCompose(logTime -> save(
-                        user,
-                        revocation,
-                        logTime.plusSeconds(ExternalIdentity.MAX_CLOCK_SKEW_SECONDS)
-                                .toEpochMilli()));
-    }
-
-    /** Returns the purpose of the lock that recording the revocation needs, or empty if there is nothing to record. */
-    static Optional<AccountLocks.Purpose> lockPurpose(UserInfo user, Command<?> revocation) {
-        if (user.origin().isPresent() || revocation instanceof IdentityCommand.SetSessionSecret) {
-            return Optional.of(AccountLocks.Purpose.REVOCATION);
-        }
-        // Provider users always have "@" in their names, so no other local name needs a reservation.
-        return revocation instanceof Command.RemoveUser && user.name().value().contains("@")
-                ? Optional.of(AccountLocks.Purpose.NAME_RESERVATION)
-                : Optional.empty();
-    }
-
-    /**
-     * Below {@link FeatureLevel#REVOCATIONS}, runs the write with the later of this node's clock and the log time. The result
-     * is too early only if both are behind. The caller has just committed its ticket for a lock, which advances the log
-     * time unless a new leader does not yet know the clocks of a majority.
-     */
-    private CompletionStage<Void> ifNeeded(LongFunction<CompletionStage<Void>> write) {
-        return areNeeded()
-                .thenCompose(needed -> needed
-                        ? store.read(new Query.GetTime())
-                                .thenCompose(logTime -> write.apply(Math.max(clock.millis(), logTime.toEpochMilli())))
-                        : done());
-    }
-
-    private CompletionStage<Void> save(UserInfo user, Command<?> revocation, long nowMillis) {
-        // The cutoff must cover the last login's token, even if the provider's clock is ahead.
-        long millis = Math.max(nowMillis, issuedInRow(user));
-        String account = account(user);
-        if (revocation instanceof IdentityCommand.SetSessionSecret set) {
-            // If an earlier revocation was not recorded, store generation 0, so that tokens from before the upgrade
-            // are still rejected.
-            return raiseCutoff(
-                    endedKey(account),
-                    millis,
-                    fingerprint(set.secret()),
-                    stored -> hasUnrecordedEnd(user, stored) ? 0 : user.sessionGeneration() + 1);
-        }
-        if (revocation instanceof Command.RemoveUser) {
-            // A local user may be created again with the same id, so its removal sets no cutoff.
-            return (user.origin().isPresent() ? raiseCutoff(endedKey(account), millis, "", stored -> 0) : done())
-                    .thenCompose(saved -> cursors.save(nameKey(user.name()), new WorkerCursor(account, Map.of())));
-        }
-        return raiseCutoff(withdrawnKey(account), millis, "", stored -> 0);
-    }
-
-    /**
-     * Stores the later of {@code millis} and the stored cutoff, but at most {@link #MAX_CLOCK_SKEW} after {@code millis}.
-     * This tolerates ordinary clock skew, and lets a repeated revocation correct a cutoff that is far in the future.
-     */
-    private CompletionStage<Void> raiseCutoff(
-            String key, long millis, String secretFingerprint, ToLongFunction<WorkerCursor> generation) {
-        return cursors.read(key).thenCompose(stored -> {
-            long cutoff = Math.max(millis, Math.min(stored.number(MILLIS), millis + MAX_CLOCK_SKEW.toMillis()));
-            return cursors.save(
-                    key,
-                    new WorkerCursor(
-                            secretFingerprint, Map.of(MILLIS, cutoff, GENERATION, generation.applyAsLong(stored))));
-        });
+                .thenCombine(cursors.read(key), (logTime, stored) -> {
+                    Instant latestIssue = logTime.plusSeconds(ExternalIdentity.MAX_CLOCK_SKEW_SECONDS);
+                    long millis = Math.max(latestIssue.toEpochMilli(), issuedInRow(user));
+                    return Math.max(millis, Math.min(stored.number(MILLIS), millis + MAX_CLOCK_SKEW.toMillis()));
+                })
+                .thenCompose(cutoff -> cursors.save(key, new WorkerCursor("", Map.of(MILLIS, cutoff))));
     }
 
     private static String fingerprint(SessionSecret secret) {
         return UUID.nameUUIDFromBytes(secret.bytes()).toString();
-    }
-
-    /** Records a cutoff if the login removes a group or policy. Must complete before the login is submitted. */
-    CompletionStage<Void> recordIfReducing(ExternalLogin login, UserInfo user) {
-        if (login.policies().containsAll(user.providerGrants().policies())
-                && login.groups().containsAll(user.providerGrants().groups())) {
-            return done();
-        }
-        long issuedMillis = login.identity().issuedMillis();
-        return ifNeeded(nowMillis -> reducingLogins.record(user, issuedMillis, nowMillis));
     }
 
     CompletionStage<TokenCutoffs> findCutoffs(String provider, String subject, Optional<UserInfo> user) {
@@ -227,13 +160,13 @@ final class RevocationRecords {
         return user.origin().map(ExternalIdentity::issuedMillis).orElse(0L);
     }
 
-    static String account(UserInfo user) {
+    private static String account(UserInfo user) {
         return user.origin()
                 .map(origin -> account(origin.provider(), origin.subject()))
                 .orElse(user.id().value());
     }
 
-    static String account(String provider, String subject) {
+    private static String account(String provider, String subject) {
         return provider + "/" + subject;
     }
 
@@ -247,9 +180,5 @@ final class RevocationRecords {
 
     private static String nameKey(UserName name) {
         return "name/" + name.value();
-    }
-
-    private static CompletionStage<Void> done() {
-        return CompletableFuture.allOf();
     }
 }

@@ -10,7 +10,7 @@ import java.util.concurrent.CompletionStage;
 
 /**
  * Disables and enables users and access keys. Enabling never revives a session or console login. They are ended just
- * before the enabling, which also covers what an earlier version has disabled, and lets the disabling wait for no lock.
+ * before the enabling, which also covers what an earlier version has disabled.
  */
 record Suspensions(IdentityStore store, UserService users) {
 
@@ -25,7 +25,7 @@ record Suspensions(IdentityStore store, UserService users) {
             }
             return found.get().enabled()
                     ? CompletableFuture.allOf()
-                    : store.featureLevel().thenCompose(level -> enable(id, level >= FeatureLevel.IDENTITY, command));
+                    : enable(id, true, command);
         });
     }
 
@@ -44,7 +44,7 @@ record Suspensions(IdentityStore store, UserService users) {
                     ? CompletableFuture.allOf()
                     : store.featureLevel()
                             .thenCompose(level -> enable(
-                                    id, level >= FeatureLevel.IDENTITY && level < FeatureLevel.RENEWED_KEYS, command));
+                                    id, level < FeatureLevel.RENEWED_KEYS, command));
         });
     }
 

@@ -9,9 +9,8 @@ import java.util.concurrent.CompletionStage;
 /**
  * Stores the latest time at which an older version, which recorded no revocation times, may have been running.
  *
- * <p>Older feature levels have no compare-and-set, so starting processes can overwrite each other's time. However, each time
- * is from the Raft term in which it commits, so it covers the processes that stopped in earlier terms. An upgraded leader
- * records the stops within its term under a key that only it writes. An older leader's term is covered by the next one.
+ * <p>Processes that start together can overwrite each other's time. Any of their times is late enough, because a process
+ * records it only after the older processes have stopped.
  */
 final class UpgradeTime {
 
@@ -26,6 +25,7 @@ final class UpgradeTime {
     }
 
     private static final String STARTS = "upgrade";
+    /** Earlier releases recorded the stop of an older process under this key. */
     private static final String STOPS = "upgrade-stops";
     private static final String FIRST_MILLIS = "first-millis";
     private static final String LAST_MILLIS = "millis";
@@ -39,13 +39,9 @@ final class UpgradeTime {
         this.clock = clock;
     }
 
-    void recordStart(StartupWrites writes) {
+    void record(StartupWrites writes) {
         ownStartMillis = clock.millis();
-        writes.submit("record the time of the upgrade", () -> saveNow(STARTS, cursors.term()));
-    }
-
-    CompletionStage<Void> recordStop(long leaderTerm) {
-        return saveNow(STOPS, leaderTerm);
+        writes.submit("record the time of the upgrade", this::saveNow);
     }
 
     CompletionStage<Span> read() {
@@ -62,13 +58,12 @@ final class UpgradeTime {
                         new Span(stored.number(FIRST_MILLIS), stored.number(LAST_MILLIS)).including(ownStartMillis));
     }
 
-    private CompletionStage<Void> saveNow(String key, long term) {
-        return read(key).thenCompose(stored -> {
+    private CompletionStage<Void> saveNow() {
+        return read(STARTS).thenCompose(stored -> {
             Span span = stored.including(clock.millis());
-            return cursors.saveInTerm(
-                    key,
-                    new WorkerCursor("", Map.of(FIRST_MILLIS, span.firstMillis(), LAST_MILLIS, span.lastMillis())),
-                    term);
+            return cursors.save(
+                    STARTS,
+                    new WorkerCursor("", Map.of(FIRST_MILLIS, span.firstMillis(), LAST_MILLIS, span.lastMillis())));
         });
     }
 }

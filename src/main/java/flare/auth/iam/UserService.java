@@ -31,7 +31,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Function;
 
 /**
  * Manages users and their access keys and policies. Reads are linearizable, so a key stops working as soon as its
@@ -43,9 +42,7 @@ public final class UserService {
     private final IdentityStore store;
     private final UpgradeTime upgradeTime;
     private final RevocationRecords revocations;
-    private final AccountLocks locks;
     private final RootSessions rootSessions;
-    private final InstantSource clock;
     private final AccountReader accounts;
 
     public UserService(Metadata metadata, Duration commitTimeout) {
@@ -55,32 +52,14 @@ public final class UserService {
     public UserService(Metadata metadata, Duration commitTimeout, InstantSource clock) {
         this.store = new IdentityStore(metadata, commitTimeout);
         this.upgradeTime = new UpgradeTime(store, clock);
-        this.revocations = new RevocationRecords(store, upgradeTime, clock);
-        this.locks = new AccountLocks(store);
+        this.revocations = new RevocationRecords(store, upgradeTime);
         this.rootSessions = new RootSessions(new CursorStore(store));
         this.accounts = new AccountReader(store);
-        this.clock = clock;
     }
 
-    /** Creates a view of the service for the holder of an account lock. */
-    private UserService(UserService service, IdentityStore fenced) {
-        this.store = fenced;
-        this.upgradeTime = service.upgradeTime;
-        this.revocations = new RevocationRecords(fenced, upgradeTime, service.clock);
-        this.locks = service.locks;
-        this.rootSessions = service.rootSessions;
-        this.accounts = new AccountReader(fenced);
-        this.clock = service.clock;
-    }
-
-    /** Records that an older version, which stored no revocation times, may have run until now. */
+    /** Records that a version that stored no revocation times may have run until now. Call it only after all such processes have stopped. */
     public void recordUpgrade(StartupWrites writes) {
-        upgradeTime.recordStart(writes);
-    }
-
-    /** Stores the current time as the upgrade time. Only the leader may call it. A failed write is not retried. */
-    public CompletionStage<Void> recordUpgradeNow(long leaderTerm) {
-        return upgradeTime.recordStop(leaderTerm);
+        upgradeTime.record(writes);
     }
 
     /** Returns the owner of an access key, even if the key is disabled. */
@@ -181,7 +160,7 @@ public final class UserService {
                 Command.Conditional.of(condition, new Command.SetUserPolicy(user, name, document.map(Document::new))));
     }
 
-    /** Works like {@link #create}, and also attaches {@link PolicyName#OWN_KEYS} if the feature level allows it. */
+    /** Works like {@link #create}, and also attaches {@link PolicyName#OWN_KEYS}. */
     public CompletionStage<Void> createWithDefaults(UserProfile profile, Optional<AccessCredentials> key) {
         return submitCreation(profile, new IdentityCommand.CreateUserWithDefaults(profile, key));
     }
@@ -191,62 +170,22 @@ public final class UserService {
     }
 
     /**
-     * Runs the checks and writes of a login, so that no other login or revocation of the account invalidates the checks.
-     * Fails with SLOW_DOWN if the login has to wait too long.
-     *
-     * @param isFirst true if the account has no user. It selects the lock, so the login must confirm it before writing
-     * @param login must use only the service that it receives, and must not revoke anything
-     */
-    public <T> CompletionStage<T> withLoginLock(
-            String provider, String subject, boolean isFirst, Function<UserService, CompletionStage<T>> login) {
-        AccountLocks.Purpose purpose = isFirst ? AccountLocks.Purpose.FIRST_LOGIN : AccountLocks.Purpose.LOGIN;
-        return withAccountLock(RevocationRecords.account(provider, subject), purpose, login);
-    }
-
-    /** Holds the account's lock during the step, unless the feature level lets the state machine check logins itself. */
-    private <T> CompletionStage<T> withAccountLock(
-            String account, AccountLocks.Purpose purpose, Function<UserService, CompletionStage<T>> step) {
-        return revocations
-                .areNeeded()
-                .thenCompose(needed -> needed
-                        ? locks.run(account, purpose, fenced -> step.apply(new UserService(this, fenced)))
-                        : step.apply(this));
-    }
-
-    /**
      * Creates or updates the user of an account at an identity provider, and returns the user. The login's policies and
      * groups replace those of the previous login, and those that an administrator attached remain. The result may be a
      * user who is disabled or has no permissions. Fails with LIMIT_EXCEEDED. For a new user, it also fails with
-     * USER_ALREADY_EXISTS, or with ACCESS_DENIED if none of the policies and groups exist. Call it within
-     * {@link #withLoginLock}.
+     * USER_ALREADY_EXISTS, or with ACCESS_DENIED if none of the policies and groups exist.
      */
     public CompletionStage<UserInfo> logInExternal(ExternalLogin login) {
         return findByOrigin(login.identity().provider(), login.identity().subject())
-                .thenCompose(user -> user.isPresent() ? CompletableFuture.completedFuture(false) : isNameTaken(login))
-                .thenCompose(isTaken -> {
-                    if (isTaken) {
+                .thenCompose(user -> user.isPresent() ? CompletableFuture.completedFuture(false) : revocations.isNameReserved(login))
+                .thenCompose(isReserved -> {
+                    if (isReserved) {
                         throw new FlareException(
                                 Fault.USER_ALREADY_EXISTS,
-                                "The name " + login.profile().name() + " belongs or belonged to another user");
+                                "The name " + login.profile().name() + " belonged to another user");
                     }
                     return submitLogin(login);
                 });
-    }
-
-    /** Works like {@link #logInExternal} for an existing user, which the caller must read before the token's cutoffs. */
-    public CompletionStage<UserInfo> logInAgain(ExternalLogin login, UserInfo user) {
-        return revocations.recordIfReducing(login, user).thenCompose(recorded -> logInExternal(login));
-    }
-
-    /**
-     * Returns true if a current or removed user has the name. Reads the user before the reservation, because a concurrent
-     * removal writes them in the opposite order.
-     */
-    private CompletionStage<Boolean> isNameTaken(ExternalLogin login) {
-        return find(login.profile().name())
-                .thenCompose(holder -> holder.isPresent()
-                        ? CompletableFuture.completedFuture(true)
-                        : revocations.isNameReserved(login));
     }
 
     private CompletionStage<UserInfo> submitLogin(ExternalLogin login) {
@@ -293,12 +232,9 @@ public final class UserService {
 
     private CompletionStage<Void> revoke(
             CanonicalId id, Command<Command.Done> command, Optional<SettingCondition> condition) {
-        Function<UserService, CompletionStage<Void>> step = users -> users.revocations
+        return revocations
                 .record(id, command)
-                .thenCompose(recorded -> users.store.submit(Command.Conditional.of(condition, command)));
-        return find(id).thenCompose(found -> found.flatMap(user -> RevocationRecords.lockPurpose(user, command)
-                        .map(purpose -> withAccountLock(RevocationRecords.account(user), purpose, step)))
-                .orElseGet(() -> step.apply(this)));
+                .thenCompose(recorded -> store.submit(Command.Conditional.of(condition, command)));
     }
 
     /** Returns the cutoffs that result from the removal of the subject's user. They are 0 if it never had one. */

@@ -11,8 +11,6 @@ import java.security.SecureRandom;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.BiFunction;
-import java.util.function.Function;
 import java.util.function.Supplier;
 
 /** Creates and updates the users of people from a provider. A user is found only by provider and subject. */
@@ -30,10 +28,8 @@ final class ExternalUsers {
      */
     CompletionStage<UserInfo> logIn(Providers.Verified token) {
         return find(token)
-                .thenCompose(known -> withLock(
-                        token,
-                        known,
-                        (people, existing) -> people.store(ClaimMapping.ofBrowserLogin(token), existing)));
+                .thenCompose(known -> checkPerson(token, known)
+                        .thenCompose(checked -> store(ClaimMapping.ofBrowserLogin(token), known)));
     }
 
     /**
@@ -43,7 +39,7 @@ final class ExternalUsers {
      */
     CompletionStage<UserInfo> logInWithToken(Providers.Verified token) {
         return findUnlessRemoved(token)
-                .thenCompose(known -> withLock(token, known, (people, existing) -> people.storeToken(token, existing)))
+                .thenCompose(known -> checkPerson(token, known).thenCompose(checked -> storeToken(token, known)))
                 // The cutoffs are read again, because the sessions may have been ended during the login.
                 .thenCompose(user -> TokenAge.of(token, Optional.of(user), users)
                         .thenAccept(TokenAge::requireNotRevoked)
@@ -62,33 +58,14 @@ final class ExternalUsers {
                                 .thenApply(checked -> known));
     }
 
-    /**
-     * Runs the login under its lock. Reads the user again, because it may have changed during the wait. First logins have
-     * their own lock, so the login starts again if the user has been created or removed.
-     */
-    private CompletionStage<UserInfo> withLock(
-            Providers.Verified token,
-            Optional<UserInfo> known,
-            BiFunction<ExternalUsers, Optional<UserInfo>, CompletionStage<UserInfo>> login) {
-        Function<UserService, CompletionStage<Optional<UserInfo>>> attempt = locked -> {
-            ExternalUsers people = new ExternalUsers(locked);
-            return people.find(token)
-                    .thenCompose(existing -> existing.isEmpty() == known.isEmpty()
-                            ? login.apply(people, existing).thenApply(Optional::of)
-                            : CompletableFuture.completedFuture(Optional.empty()));
-        };
+    private CompletionStage<Void> checkPerson(Providers.Verified token, Optional<UserInfo> known) {
         known.ifPresent(user -> ProviderChanges.requireSamePerson(token, user));
-        CompletionStage<Void> checked = known.isEmpty() ? checkFirstLogin(token) : CompletableFuture.allOf();
-        return checked.thenCompose(allowed -> users.withLoginLock(
-                        token.provider().name(), token.claims().subject(), known.isEmpty(), attempt))
-                .thenCompose(user -> user.isPresent()
-                        ? CompletableFuture.completedFuture(user.get())
-                        : find(token).thenCompose(changed -> withLock(token, changed, login)));
+        return known.isEmpty() ? checkFirstLogin(token) : CompletableFuture.allOf();
     }
 
     /**
-     * Rejects a person without access before the login takes a lock. Anyone may have an account at a public provider, and
-     * must not be able to write to the Raft log or to delay other first logins.
+     * Rejects a person without access before the login is submitted. Anyone may have an account at a public provider, and
+     * must not be able to write to the Raft log.
      */
     private CompletionStage<Void> checkFirstLogin(Providers.Verified token) {
         ClaimMapping mapping = ClaimMapping.ofBrowserLogin(token);
@@ -164,7 +141,7 @@ final class ExternalUsers {
                 ExternalLogin withdrawal =
                         mapping.toWithdrawal(newId(), existing.get().providerGrants(), denies);
                 withdrawn =
-                        unlessSuperseded(mapping, existing.get(), () -> users.logInAgain(withdrawal, existing.get()));
+                        unlessSuperseded(mapping, existing.get(), () -> users.logInExternal(withdrawal));
             }
             return withdrawn.thenRun(() -> {
                 throw denied("Cannot determine whether a Deny applies to you. " + mapping.describePermissionClaims());
@@ -194,7 +171,7 @@ final class ExternalUsers {
                         : CompletableFuture.failedFuture(failure));
     }
 
-    /** Skips the step for a token that is older than the last login. From feature level 12, the state machine also checks that. */
+    /** Skips the step for a token that is older than the last login. The state machine also checks that. */
     private static CompletionStage<UserInfo> unlessSuperseded(
             ClaimMapping mapping, UserInfo user, Supplier<CompletionStage<UserInfo>> step) {
         return mapping.isOlderThan(user.origin().orElseThrow().issuedMillis())
@@ -208,12 +185,12 @@ final class ExternalUsers {
         CanonicalId id = newId();
         ExternalLogin withdrawal = mapping.toWithdrawal(id, user.providerGrants(), ProviderGrants.NONE);
         if (mapping.mayOnlyRemove()) {
-            return users.logInAgain(withdrawal, user);
+            return users.logInExternal(withdrawal);
         }
         return CompletableFuture.completedFuture(mapping)
-                .thenCompose(claims -> users.logInAgain(claims.toLogin(id, false), user))
+                .thenCompose(claims -> users.logInExternal(claims.toLogin(id, false)))
                 .exceptionallyCompose(failure -> isOverLimit(failure)
-                        ? users.logInAgain(withdrawal, user)
+                        ? users.logInExternal(withdrawal)
                                 .thenCompose(done -> CompletableFuture.failedFuture(failure))
                         : CompletableFuture.failedFuture(failure));
     }

@@ -12,7 +12,6 @@ import flare.model.BucketId;
 import flare.model.FlareException;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -45,7 +44,7 @@ final class CommandGate {
         this.commands = commands;
     }
 
-    <R> CompletionStage<R> submit(Command<R> command, OptionalLong requiredSession, Duration limit) {
+    <R> CompletionStage<R> submit(Command<R> command, Duration limit) {
         CompletableFuture<Object> result = new CompletableFuture<>();
         // Accept session commands even if metadata files were lost, because reads need a live session.
         boolean mustBeDurable = !CommandSpecs.of(command).is(Trait.KEEPS_SESSION);
@@ -55,14 +54,14 @@ final class CommandGate {
             }
             if (CommandSpecs.of(command).level(command) > featureLevel.get()
                     && refreshLevel() < FeatureLevel.BASELINE) {
-                return submitIfRaised(command, requiredSession, limit);
+                return submitIfRaised(command, limit);
             }
             Command<R> allowed = allowed(command);
             Command<?> effective = unwrap(allowed);
             if (CommandSpecs.of(effective).is(Trait.GROWS) || growsHistoryOnFullDisk(effective)) {
                 rejectIfDiskFull();
             }
-            commands.tell(MetadataActor.Submit.within(limit, allowed, requiredSession, result));
+            commands.tell(MetadataActor.Submit.within(limit, allowed, result));
         } catch (FlareException e) {
             return CompletableFuture.failedFuture(e);
         }
@@ -116,13 +115,13 @@ final class CommandGate {
     }
 
     /** Confirms a level below the baseline with the leader, because this peer may still be replaying its log. */
-    private <R> CompletionStage<R> submitIfRaised(Command<R> command, OptionalLong requiredSession, Duration limit) {
+    private <R> CompletionStage<R> submitIfRaised(Command<R> command, Duration limit) {
         long startNanos = System.nanoTime();
         return reads.read(new Query.GetCluster()).thenCompose(cluster -> {
             int level = featureLevel.accumulateAndGet(
                     cluster.map(ClusterState::featureLevel).orElse(1), Math::max);
             return level >= FeatureLevel.BASELINE
-                    ? submit(command, requiredSession, limit.minusNanos(System.nanoTime() - startNanos))
+                    ? submit(command, limit.minusNanos(System.nanoTime() - startNanos))
                     : CompletableFuture.failedFuture(
                             Unavailable.because("The cluster serves only reads until its upgrade is finished."
                                             + " An administrator can run 'flare status' for the remedy.")

@@ -98,9 +98,6 @@ final class CommandQueue {
             } else if (needsSession && session == 0) {
                 rejected.add(new Rejection(
                         waiting.remove(), Unavailable.because("This process has no live metadata session")));
-            } else if (next.requiredSession().orElse(session) != session) {
-                rejected.add(new Rejection(
-                        waiting.remove(), Unavailable.because("The metadata session of this request has ended")));
             } else if (fits(next, commands, bytes)) {
                 Envelope envelope = needsSession
                         ? new Envelope(session, nextSequence++, lowestUnanswered, next.command())

@@ -19,7 +19,6 @@ import flare.telemetry.CrashPoint;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.List;
-import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.LongSupplier;
@@ -50,25 +49,23 @@ final class MetadataActor extends AbstractBehavior<MetadataActor.Message> {
     /**
      * Submits a command. {@code result} is completed outside the actor, because its callbacks may be slow.
      *
-     * @param requiredSession the only session in which the command may be proposed, or empty for any session
      * @param lastProposalNanos the {@link System#nanoTime} after which the command is no longer proposed
      */
     record Submit(
             Command<?> command,
             CommandBytes bytes,
-            OptionalLong requiredSession,
             long lastProposalNanos,
             CompletableFuture<Object> result)
             implements Message {
 
         /** Creates the message. Retries stop before {@code limit}, so that the last attempt can finish within it. */
         static Submit within(
-                Duration limit, Command<?> command, OptionalLong requiredSession, CompletableFuture<Object> result) {
+                Duration limit, Command<?> command, CompletableFuture<Object> result) {
             Duration half = limit.dividedBy(2);
             Duration early = limit.minus(RatisProperties.REQUEST_TIMEOUT);
             Duration last = early.compareTo(half) > 0 ? early : half;
             return new Submit(
-                    command, CommandBytes.of(command), requiredSession, System.nanoTime() + last.toNanos(), result);
+                    command, CommandBytes.of(command), System.nanoTime() + last.toNanos(), result);
         }
 
         boolean isTimedOut(long nowNanos) {

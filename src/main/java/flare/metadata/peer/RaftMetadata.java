@@ -37,7 +37,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -269,12 +268,7 @@ public final class RaftMetadata implements Metadata, AutoCloseable {
 
     @Override
     public <R> CompletionStage<R> submit(Command<R> command, Duration limit) {
-        return gate.submit(command, OptionalLong.empty(), limit);
-    }
-
-    @Override
-    public <R> CompletionStage<R> submitInSession(long sessionId, Command<R> command, Duration limit) {
-        return gate.submit(command, OptionalLong.of(sessionId), limit);
+        return gate.submit(command, limit);
     }
 
     @Override

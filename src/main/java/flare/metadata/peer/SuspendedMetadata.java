@@ -103,11 +103,6 @@ final class SuspendedMetadata implements Metadata, AutoCloseable {
     }
 
     @Override
-    public <R> CompletionStage<R> submitInSession(long session, Command<R> command, Duration limit) {
-        return rejected();
-    }
-
-    @Override
     public <R> CompletionStage<R> read(Query<R> query) {
         return remote.isPresent()
                 ? remote.get().read(query)

@@ -26,16 +26,12 @@ abstract class IdentityRoutesFixture extends AdminPortFixture {
     static final String SECRET = "a secret of anna";
 
     final InMemoryMetadata stored = new InMemoryMetadata(
-            new ClusterSettings(1, 64 * 1024, "round-robin"), System::currentTimeMillis, featureLevel());
+            new ClusterSettings(1, 64 * 1024, "round-robin"), System::currentTimeMillis, FeatureLevel.SUPPORTED);
     final UserService users = new UserService(stored, Duration.ofSeconds(5));
     final Settings settings = Settings.load("flare.s3 { root-access-key = ROOT, root-secret-key = rootsecret }");
     volatile Instant now = Instant.parse("2030-01-01T00:00:00Z");
     private final AdminPort port = portOf(LOOPBACK, process(identity(stored, settings, () -> now)));
     int status;
-
-    int featureLevel() {
-        return FeatureLevel.SUPPORTED;
-    }
 
     JsonNode send(String method, String path, String body) throws Exception {
         return send(HttpRequest.create(path)

@@ -35,7 +35,6 @@ import flare.model.user.UserName;
 import flare.model.user.UserProfile;
 import flare.testing.Seed;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
@@ -269,20 +268,6 @@ class IdentityServicesTest {
         assertThat(replica.fsck(100).first())
                 .containsExactly("user anna: the row of access key LIMITED is missing or wrong");
         await(users.removeKey(ANNA, "LIMITED"));
-    }
-
-    @Test
-    void storesNothingBelowLevel9ThatAnOlderProcessWouldMisread() {
-        UserService old = service(new InMemoryMetadata(new ClusterSettings(1, 1 << 20, "x"), () -> 1_000, 8));
-        await(old.createWithDefaults(profile(ANNA, "anna"), Optional.empty()));
-        await(old.putKey(ANNA, key("PLAIN"), KeyOptions.NONE, KeyMode.ADD));
-        byte[] withClaim = "{\"Resource\": \"arn:aws:s3:::home/${jwt:sub}\"}".getBytes(StandardCharsets.UTF_8);
-
-        assertFails(old.putKey(ANNA, key("LIMITED"), LIMITED, KeyMode.ADD), Fault.NOT_IMPLEMENTED, "feature level 9");
-        assertFails(old.setPolicy(ANNA, SHARED, Optional.of(withClaim)), Fault.NOT_IMPLEMENTED, "feature level 9");
-        UserInfo anna = await(old.find(ANNA)).orElseThrow();
-        assertThat(anna.keys()).containsOnlyKeys("PLAIN");
-        assertThat(anna.attachedPolicies()).isEmpty();
     }
 
     @Test

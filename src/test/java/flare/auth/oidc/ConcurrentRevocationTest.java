@@ -3,19 +3,16 @@ package flare.auth.oidc;
 import static flare.auth.oidc.OidcException.Kind.DENIED;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import flare.auth.iam.UserService;
 import flare.metadata.ClusterSettings;
 import flare.metadata.Command;
-import flare.metadata.FeatureLevel;
 import flare.metadata.ForwardingMetadata;
 import flare.metadata.IdentityCommand;
 import flare.metadata.InMemoryMetadata;
 import flare.metadata.Metadata;
 import flare.metadata.Query;
 import flare.metadata.Session;
-import flare.metadata.codec.CommandSpecs;
 import flare.metadata.rows.Replica;
 import flare.model.CanonicalId;
 import flare.model.Fault;
@@ -31,7 +28,6 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -39,25 +35,17 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.LongSupplier;
-import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests that a login that overlaps a revocation does not undo it, before and after an upgrade is finalized. */
+/** Tests that a login that overlaps a revocation does not undo it. */
 @Tag("slow")
-@ParameterizedClass
-@ValueSource(ints = {11, 12})
 class ConcurrentRevocationTest extends ProviderFixture {
 
     enum Revocation {
@@ -67,8 +55,6 @@ class ConcurrentRevocationTest extends ProviderFixture {
     }
 
     private static final Duration SHORT_TIMEOUT = Duration.ofMillis(200);
-    private static final int MAX_WAITING_LOGINS = 256;
-    private static final int LOCKS = 64;
     private static final GroupName ADMINS = new GroupName("admins");
     private static final GroupName DEVS = new GroupName("devs");
     private static final ProviderGrants REMAINING = new ProviderGrants(Set.of(), Set.of(DEVS));
@@ -76,7 +62,6 @@ class ConcurrentRevocationTest extends ProviderFixture {
     private final Providers providers =
             providers("groups = [\"adm=admins\", \"dev=devs\", \"unused=missing\"], policy-claim = policy");
     private final CompletableFuture<Void> loginCommit = new CompletableFuture<>();
-    private final int initialLevel;
     private final Replica replica;
     private final InMemoryMetadata metadata;
     private final UserService users;
@@ -84,10 +69,9 @@ class ConcurrentRevocationTest extends ProviderFixture {
     private final UserService otherUsers;
     private final UserInfo user;
 
-    ConcurrentRevocationTest(int level, @TempDir Path directory) throws IOException {
-        initialLevel = level;
+    ConcurrentRevocationTest(@TempDir Path directory) throws IOException {
         replica = new Replica(directory);
-        metadata = new InMemoryMetadata(new ClusterSettings(1, 1 << 20, "x"), clock::millis, level, replica.state());
+        metadata = new InMemoryMetadata(new ClusterSettings(1, 1 << 20, "x"), clock::millis, 12, replica.state());
         users = service(metadata);
         other = new OtherProcess();
         otherUsers = service(other);
@@ -159,18 +143,6 @@ class ConcurrentRevocationTest extends ProviderFixture {
     }
 
     @ParameterizedTest
-    @EnumSource
-    void aLoginThatCommitsAfterTheUpgradeDoesNotUndoARevocation(Revocation revocation) {
-        other.crashesAfterLogin = true;
-        startDelayedLogin(newTokenWithName());
-        finishUpgrade();
-        await(revoke(revocation));
-        loginCommit.complete(null);
-
-        assertRevoked(revocation);
-    }
-
-    @ParameterizedTest
     @CsvSource({"false, false", "false, true", "true, false", "true, true"})
     void theNewerOfTwoOverlappingLoginsSetsTheGroups(boolean onSameNode, boolean inBrowser) {
         Providers.Verified olderToken = newTokenWithName();
@@ -184,113 +156,6 @@ class ConcurrentRevocationTest extends ProviderFixture {
 
         assertThat(storedGrants().groups()).containsExactly(DEVS);
         assertThat(logIn(olderToken).groups()).containsExactly(DEVS);
-    }
-
-    @Test
-    void aRevocationFailsInsteadOfOvertakingALogin() {
-        assumeLocking();
-        CompletionStage<UserInfo> login = startDelayedLogin(newTokenWithName());
-
-        assertFault(new UserService(metadata, SHORT_TIMEOUT, clock).remove(user.id()), Fault.SLOW_DOWN, "Try again");
-        loginCommit.complete(null);
-        await(login);
-        assertThat(await(new ExternalUsers(otherUsers).logInWithToken(newToken()))
-                        .id())
-                .isEqualTo(user.id());
-    }
-
-    @Test
-    void aFloodOfLoginsDoesNotDelayARevocation() {
-        assumeLocking();
-        Providers.Verified token = newToken();
-        startDelayedLogin(token);
-        List<CompletionStage<UserInfo>> waiting = Stream.generate(
-                        () -> new ExternalUsers(otherUsers).logInWithToken(token))
-                .limit(MAX_WAITING_LOGINS + 1)
-                .toList();
-        assertFault(waiting.get(MAX_WAITING_LOGINS), Fault.SLOW_DOWN, "Try again");
-
-        CompletionStage<Void> removal = otherUsers.remove(user.id());
-        loginCommit.complete(null);
-        await(removal);
-        waiting.subList(0, MAX_WAITING_LOGINS).forEach(login -> assertFails(login, DENIED, "was removed"));
-    }
-
-    @Test
-    void aRejectedReleaseOfTheLockIsRepeated() {
-        assumeLocking();
-        CompletionStage<UserInfo> login = startDelayedLogin(newTokenWithName());
-        other.rejectsNextControl = true;
-        loginCommit.complete(null);
-        await(login);
-
-        await(revoke(Revocation.REMOVAL));
-        assertThat(other.rejectsNextControl).isFalse();
-    }
-
-    @Test
-    void loginsReportTheCauseWhileTheMetadataIsReadOnly() {
-        Metadata readOnly = new ForwardingMetadata(() -> metadata) {
-            @Override
-            public Optional<String> lostFiles() {
-                return Optional.of("The log was deleted");
-            }
-
-            @Override
-            public <R> CompletionStage<R> submit(Command<R> command, Duration limit) {
-                return CompletableFuture.failedFuture(new FlareException(Fault.UNAVAILABLE, "The log was deleted"));
-            }
-
-            @Override
-            public <R> CompletionStage<R> submitInSession(long id, Command<R> command, Duration limit) {
-                return submit(command, limit);
-            }
-        };
-        ExternalUsers people = new ExternalUsers(new UserService(readOnly, Duration.ofSeconds(5), clock));
-
-        for (int login = 0; login < 3; login++) {
-            assertFault(people.logInWithToken(newToken()), Fault.UNAVAILABLE, "The log was deleted");
-        }
-    }
-
-    @Test
-    void aLoginWhileThePeerIsStoppedDoesNotBlockLaterLogins() {
-        AtomicBoolean isStopped = new AtomicBoolean(true);
-        Metadata restarting = new ForwardingMetadata(() -> metadata) {
-            @Override
-            public Optional<String> lostFiles() {
-                if (isStopped.get()) {
-                    throw new FlareException(Fault.UNAVAILABLE, "The peer is stopped");
-                }
-                return Optional.empty();
-            }
-        };
-        ExternalUsers people = new ExternalUsers(new UserService(restarting, Duration.ofSeconds(5), clock));
-        await(people.logInWithToken(newToken()).handle((result, failure) -> true));
-        isStopped.set(false);
-
-        assertThat(await(people.logInWithToken(newToken())).id()).isEqualTo(user.id());
-    }
-
-    @Test
-    void aFloodOfLoginsDoesNotExcludeAnotherPersonWithTheSameLock() {
-        assumeLocking();
-        String subject = IntStream.range(0, 1000)
-                .mapToObj(number -> "other-" + number)
-                .filter(other -> (("corp/" + other).hashCode() - "corp/subject-1".hashCode()) % LOCKS == 0)
-                .findFirst()
-                .orElseThrow();
-        logIn(newToken(Map.of("sub", subject, "groups", "dev")));
-        Providers.Verified token = newToken();
-        startDelayedLogin(token);
-        List<CompletionStage<UserInfo>> logins = new ArrayList<>();
-        for (int login = 0; login < MAX_WAITING_LOGINS; login++) {
-            logins.add(new ExternalUsers(otherUsers).logInWithToken(token));
-        }
-
-        logins.add(new ExternalUsers(otherUsers).logInWithToken(newToken(Map.of("sub", subject, "groups", "dev"))));
-        loginCommit.complete(null);
-        assertThat(logins).allSatisfy(login -> assertThat(await(login).groups()).contains(DEVS));
     }
 
     @Test
@@ -317,12 +182,11 @@ class ConcurrentRevocationTest extends ProviderFixture {
     @Test
     void aFirstLoginDoesNotGetTheNameOfAUserWhoIsCreatedAndRemovedMeanwhile() {
         CompletionStage<UserInfo> delayed = startDelayedLogin(tokenOfBob("second"));
-        CompletionStage<UserInfo> removed = new ExternalUsers(users)
-                .logInWithToken(tokenOfBob("third"))
-                .thenCompose(created -> users.remove(created.id()).thenApply(done -> created));
-        commitLoginAfter(removed);
+        UserInfo removed = logIn(tokenOfBob("third"));
+        await(users.remove(removed.id()));
+        loginCommit.complete(null);
 
-        assertThat(await(delayed).name()).isNotEqualTo(await(removed).name());
+        assertThat(await(delayed).name()).isNotEqualTo(removed.name());
     }
 
     @Test
@@ -402,13 +266,9 @@ class ConcurrentRevocationTest extends ProviderFixture {
         assertThat(metadata.status().appliedIndex()).isEqualTo(index);
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void aFirstLoginDoesNotGetTheNameOfARemovedLocalUser(boolean upgrades) {
+    @Test
+    void aFirstLoginDoesNotGetTheNameOfARemovedLocalUser() {
         await(users.remove(createLocalUser("bob@corp")));
-        if (upgrades) {
-            finishUpgrade();
-        }
 
         assertThat(logIn(tokenOfBob("another")).name().value()).startsWith("bob-");
     }
@@ -416,16 +276,14 @@ class ConcurrentRevocationTest extends ProviderFixture {
     @Test
     void aFirstLoginDoesNotGetTheNameOfALocalUserWhoIsCreatedAndRemovedMeanwhile() {
         CompletionStage<UserInfo> login = startDelayedLogin(tokenOfBob("another"));
-        CompletionStage<Void> removed = users.remove(createLocalUser("bob@corp"));
-        commitLoginAfter(removed);
-        await(removed);
+        await(users.remove(createLocalUser("bob@corp")));
+        loginCommit.complete(null);
 
         assertThat(await(login).name().value()).startsWith("bob-");
     }
 
     @Test
     void aLoginWhoseUserIsRemovedAfterItsWriteIsDenied() {
-        finishUpgrade();
         Metadata removing = new ForwardingMetadata(() -> metadata) {
             @Override
             public <R> CompletionStage<R> submit(Command<R> command, Duration limit) {
@@ -438,8 +296,7 @@ class ConcurrentRevocationTest extends ProviderFixture {
     }
 
     @Test
-    void aLoginAfterTheUpgradeWritesOnce() {
-        finishUpgrade();
+    void aLoginWritesOnce() {
         long index = metadata.status().appliedIndex();
 
         logIn(newToken());
@@ -560,14 +417,10 @@ class ConcurrentRevocationTest extends ProviderFixture {
         assertThat(storedGrants().policies()).contains(policy);
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void aUsedTokenDoesNotRestoreWhatAnUndatedTokenRemoved(boolean upgrades) {
+    @Test
+    void aUsedTokenDoesNotRestoreWhatAnUndatedTokenRemoved() {
         Providers.Verified used = newToken();
         logIn(used);
-        if (upgrades) {
-            finishUpgrade();
-        }
         logIn(await(providers.verify(mock.token(Map.of("groups", "dev", "policy", "unknown")))));
 
         assertThat(logIn(used).providerGrants()).isEqualTo(REMAINING);
@@ -579,7 +432,6 @@ class ConcurrentRevocationTest extends ProviderFixture {
         Providers.Verified used = newToken();
         clock.move(Duration.ofSeconds(-50));
         logIn(used);
-        finishUpgrade();
         await(withdraw());
 
         assertThat(logIn(used).providerGrants()).isEqualTo(REMAINING);
@@ -623,17 +475,9 @@ class ConcurrentRevocationTest extends ProviderFixture {
         await(users.policies().enableGroup(ADMINS, false));
     }
 
-    private void finishUpgrade() {
-        if (initialLevel < FeatureLevel.REVOCATIONS) {
-            await(metadata.submit(new Command.RaiseFeatureLevel(FeatureLevel.REVOCATIONS)));
-        }
-    }
-
-    /** From level 12, a revocation also covers the tokens of the following minute. */
+    /** A revocation also covers the tokens of the following minute. */
     private void waitOutClockSkew() {
-        if (initialLevel >= FeatureLevel.REVOCATIONS) {
-            clock.move(Duration.ofMinutes(1));
-        }
+        clock.move(Duration.ofMinutes(1));
     }
 
     private UserInfo logIn(Providers.Verified token) {
@@ -647,15 +491,6 @@ class ConcurrentRevocationTest extends ProviderFixture {
         return login;
     }
 
-    /** Commits the delayed login when the competing request has finished, or after a short wait if it is blocked. */
-    private void commitLoginAfter(CompletionStage<?> competing) {
-        await(competing
-                .thenApply(finished -> true)
-                .toCompletableFuture()
-                .completeOnTimeout(false, SHORT_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS));
-        loginCommit.complete(null);
-    }
-
     private CanonicalId createLocalUser(String name) {
         CanonicalId id = new CanonicalId("a".repeat(CanonicalId.LENGTH));
         await(users.create(
@@ -665,10 +500,6 @@ class ConcurrentRevocationTest extends ProviderFixture {
 
     private Providers.Verified tokenOfBob(String subject) {
         return newToken(Map.of("sub", subject, "preferred_username", "bob", "groups", "dev"));
-    }
-
-    private void assumeLocking() {
-        assumeTrue(initialLevel < FeatureLevel.REVOCATIONS, "Accounts are locked only below level 12");
     }
 
     private CompletionStage<Void> revoke(Revocation revocation) {
@@ -747,7 +578,6 @@ class ConcurrentRevocationTest extends ProviderFixture {
         final CompletableFuture<Void> loginSubmitted = new CompletableFuture<>();
         volatile Session session = metadata.openSession("api-2");
         volatile boolean crashesAfterLogin;
-        volatile boolean rejectsNextControl;
 
         OtherProcess() {
             super(() -> metadata);
@@ -764,28 +594,12 @@ class ConcurrentRevocationTest extends ProviderFixture {
 
         @Override
         public <R> CompletionStage<R> submit(Command<R> command, Duration limit) {
-            return send(() -> session.id(), command, limit);
-        }
-
-        @Override
-        public <R> CompletionStage<R> submitInSession(long id, Command<R> command, Duration limit) {
-            return send(() -> id, command, limit);
-        }
-
-        private <R> CompletionStage<R> send(LongSupplier id, Command<R> command, Duration limit) {
-            if (command instanceof Command.ControlWorker && rejectsNextControl) {
-                rejectsNextControl = false;
-                return CompletableFuture.failedFuture(new FlareException(Fault.SLOW_DOWN, "The queue is full"));
-            }
             if (!(command instanceof IdentityCommand.LogInExternal) || loginSubmitted.isDone()) {
-                return metadata.submitInSession(id.getAsLong(), command, limit);
+                return metadata.submitInSession(session.id(), command);
             }
-            int level = await(read(new Query.GetCluster())).orElseThrow().featureLevel();
-            CommandSpecs.of(command).requireLevel(level, command);
-            Command<R> allowed = command;
             loginSubmitted.complete(null);
             return loginCommit.thenCompose(released -> {
-                CompletionStage<R> outcome = metadata.submitInSession(id.getAsLong(), allowed, limit);
+                CompletionStage<R> outcome = metadata.submitInSession(session.id(), command);
                 return crashesAfterLogin ? new CompletableFuture<R>() : outcome;
             });
         }

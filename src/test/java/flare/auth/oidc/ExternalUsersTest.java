@@ -9,22 +9,16 @@ import flare.metadata.ClusterSettings;
 import flare.metadata.Command;
 import flare.metadata.FeatureLevel;
 import flare.metadata.ForwardingMetadata;
-import flare.metadata.IdentityCommand;
 import flare.metadata.InMemoryMetadata;
 import flare.metadata.Metadata;
-import flare.metadata.StartupWrites;
-import flare.metadata.UnwritableMetadata;
 import flare.metadata.rows.Replica;
 import flare.model.CanonicalId;
-import flare.model.Fault;
-import flare.model.FlareException;
 import flare.model.user.Change;
 import flare.model.user.ExternalIdentity;
 import flare.model.user.ExternalLogin;
 import flare.model.user.GroupName;
 import flare.model.user.PolicyName;
 import flare.model.user.ProviderGrants;
-import flare.model.user.SessionSecret;
 import flare.model.user.TrustRule;
 import flare.model.user.UserInfo;
 import flare.model.user.UserName;
@@ -33,8 +27,6 @@ import flare.telemetry.audit.AuditEntry;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.security.SecureRandom;
-import java.time.Clock;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -64,11 +56,13 @@ class ExternalUsersTest extends ProviderFixture {
     private static final UserProfile JOB = new UserProfile(
             new CanonicalId("a".repeat(CanonicalId.LENGTH)), new UserName("job"), Optional.empty(), Optional.empty());
 
+    /** A revocation also covers the tokens of the following minute. */
+    private static final Duration TOKEN_INTERVAL = Duration.ofSeconds(ExternalIdentity.MAX_CLOCK_SKEW_SECONDS + 1);
+
     private static final String MAPPING =
             "groups = [\"adm=admins\", \"dev=devs\", \"cn=a,dc=corp=devs\"], policy-claim = policy";
 
     private Providers providers = providers(MAPPING);
-    private Duration tokenInterval = Duration.ofSeconds(1);
     private final Replica replica;
     private final InMemoryMetadata metadata;
     private final UserService users;
@@ -76,7 +70,7 @@ class ExternalUsersTest extends ProviderFixture {
 
     ExternalUsersTest(@TempDir Path directory) throws IOException {
         replica = new Replica(directory);
-        metadata = new InMemoryMetadata(new ClusterSettings(1, 1 << 20, "x"), clock::millis, 11, replica.state());
+        metadata = new InMemoryMetadata(new ClusterSettings(1, 1 << 20, "x"), clock::millis, 12, replica.state());
         users = new UserService(metadata, Duration.ofSeconds(5), clock);
         people = new ExternalUsers(users);
         await(users.policies().putGroup(ADMINS, Change.none()));
@@ -88,25 +82,6 @@ class ExternalUsersTest extends ProviderFixture {
         try (replica) {
             assertThat(replica.fsck(100).first()).isEmpty();
         }
-    }
-
-    @Test
-    void revocationsAtLevel12CoverTokensOfAProviderWhoseClockIsAhead() {
-        await(metadata.submit(new Command.RaiseFeatureLevel(12), Duration.ofSeconds(5)));
-        createJob();
-        CanonicalId anna = await(people.logIn(withGroups("adm", "dev"))).id();
-        long ahead = clock.instant().getEpochSecond() + 55;
-        Providers.Verified ofAnna = token(Map.of("groups", List.of("adm", "dev"), "iat", ahead));
-
-        await(serviceWithClockOffset(Duration.ofDays(365)).endSessions(JOB.id()));
-        assertFails(assumeJob(mock.token(Map.of("iat", ahead))), DENIED, "were ended");
-        await(users.policies().changeUser(anna, Change.none(), Change.removing(List.of(ADMINS))));
-        assertThat(groupsAfter(ofAnna)).containsExactly(DEVS);
-        await(users.remove(anna));
-        assertFails(people.logInWithToken(token(Map.of("groups", "dev", "iat", ahead + 3))), DENIED, "was removed");
-
-        clock.move(Duration.ofMinutes(1));
-        assertThat(await(assumeJob(newJobToken())).user().id()).isEqualTo(JOB.id());
     }
 
     @Test
@@ -187,7 +162,7 @@ class ExternalUsersTest extends ProviderFixture {
         assertFails(assume.apply(now), DENIED, revocation);
         if (!revocation.equals("disabled")) {
             clock.move(Duration.ofMinutes(1));
-            assertThat(await(assume.apply(now + tokenInterval.toSeconds()))
+            assertThat(await(assume.apply(now + TOKEN_INTERVAL.toSeconds()))
                             .user()
                             .id())
                     .isEqualTo(role.id());
@@ -195,16 +170,18 @@ class ExternalUsersTest extends ProviderFixture {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {30, 55, 60})
-    void revocationsCoverTokensOfAProviderWhoseClockIsAhead(int seconds) {
-        finishUpgrade();
+    @CsvSource({"30, true", "55, true", "60, true", "55, false"})
+    void revocationsCoverTokensOfAProviderWhoseClockIsAhead(int seconds, boolean isFinalized) {
+        if (isFinalized) {
+            finishUpgrade();
+        }
         createJob();
         CanonicalId anna = await(people.logIn(withGroups("adm", "dev"))).id();
         Providers.Verified ofAnna = token(Map.of(
                 "groups",
                 List.of("adm", "dev"),
                 "iat",
-                clock.instant().getEpochSecond() + tokenInterval.toSeconds() + seconds));
+                clock.instant().getEpochSecond() + TOKEN_INTERVAL.toSeconds() + seconds));
         String ofJob = mock.token(Map.of("iat", clock.instant().getEpochSecond() + seconds));
 
         await(users.endSessions(JOB.id()));
@@ -214,12 +191,15 @@ class ExternalUsersTest extends ProviderFixture {
         assertThat(groupsAfter(ofAnna)).containsExactly(DEVS);
     }
 
-    @Test
-    void removalCoversTokensOfAProviderWhoseClockIsAhead() {
-        finishUpgrade();
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void removalCoversTokensOfAProviderWhoseClockIsAhead(boolean isFinalized) {
+        if (isFinalized) {
+            finishUpgrade();
+        }
         CanonicalId anna = await(people.logIn(withGroups("dev"))).id();
         Providers.Verified ahead = token(
-                Map.of("groups", "dev", "iat", clock.instant().getEpochSecond() + tokenInterval.toSeconds() + 55));
+                Map.of("groups", "dev", "iat", clock.instant().getEpochSecond() + TOKEN_INTERVAL.toSeconds() + 55));
 
         await(users.remove(anna));
 
@@ -286,7 +266,7 @@ class ExternalUsersTest extends ProviderFixture {
         assertFails(assume.apply(Map.of("iat", now)), DENIED, "were ended");
         assertFails(assume.apply(Map.of()), DENIED, "were ended");
         clock.move(Duration.ofMinutes(1));
-        assertThat(await(assume.apply(Map.of("iat", now + tokenInterval.toSeconds())))
+        assertThat(await(assume.apply(Map.of("iat", now + TOKEN_INTERVAL.toSeconds())))
                         .user()
                         .id())
                 .isEqualTo(JOB.id());
@@ -312,42 +292,6 @@ class ExternalUsersTest extends ProviderFixture {
     }
 
     @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void revocationByAnOlderVersionRejectsEarlierTokens(boolean removes) {
-        Providers.Verified older = withGroups("dev");
-        CanonicalId id = await(people.logInWithToken(older)).id();
-        await(metadata.submit(
-                removes
-                        ? new Command.RemoveUser(id)
-                        : new IdentityCommand.SetSessionSecret(id, SessionSecret.random(new SecureRandom()), true)));
-        startNewVersion();
-
-        assertFails(people.logInWithToken(older), DENIED, "Request a new token");
-        assertThat(await(users.findByOrigin("corp", "subject-1")).isEmpty()).isEqualTo(removes);
-        finishUpgrade();
-        assertThat(groupsAfter(withGroups("dev"))).containsExactly(DEVS);
-        assertFails(people.logInWithToken(older), DENIED, "Request a new token");
-    }
-
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void restartDoesNotReviveATokenOfAUserThatAnOlderVersionRemoved(boolean duringRollingUpgrade) {
-        if (duringRollingUpgrade) {
-            startNewVersion();
-        }
-        Providers.Verified older = withGroups("dev");
-        await(metadata.submit(
-                new Command.RemoveUser(await(people.logInWithToken(older)).id())));
-        startNewVersion();
-        await(people.logInWithToken(withGroups("dev")));
-        Providers.Verified newer = withGroups("dev");
-        startNewVersion();
-
-        assertFails(people.logInWithToken(older), DENIED, "Request a new token");
-        assertThat(groupsAfter(newer)).containsExactly(DEVS);
-    }
-
-    @ParameterizedTest
     @CsvSource({"groups, false", "groups, true", "policy, false", "policy, true"})
     void tokenThatIsTooOldToAddItsDenyGetsNoSession(String claim, boolean isFinalized) {
         if (isFinalized) {
@@ -370,88 +314,10 @@ class ExternalUsersTest extends ProviderFixture {
     }
 
     @Test
-    void longLivedTokenOfAnotherPersonLocksNobodyOut() {
-        endSessionsAndUpgrade(await(people.logIn(withGroups("dev"))).id());
-        clock.move(Duration.ofDays(2));
-        long expiry = clock.instant().plus(Duration.ofDays(365)).getEpochSecond();
-        groupsAfter(await(providers.verify(mock.token(Map.of("sub", "other", "groups", "dev", "exp", expiry)))));
-
-        assertThat(groupsAfter(undatedToken(Duration.ofHours(1)))).containsExactly(DEVS);
-    }
-
-    @Test
-    void upgradeKeepsOtherTokensValidButLetsThemRestoreNothing() {
-        Providers.Verified older = withGroups("adm", "dev");
-        CanonicalId id = await(people.logInWithToken(older)).id();
-        await(metadata.submit(new IdentityCommand.ChangeUser(id, Change.none(), Change.removing(List.of(ADMINS)))));
-        await(users.enable(id, false));
-        startNewVersion();
-
-        assertFails(people.logInWithToken(older), DENIED, "is disabled");
-        await(metadata.submit(new Command.EnableUser(id, true)));
-        assertThat(groupsAfter(older)).containsExactly(DEVS);
-    }
-
-    @Test
-    void restartKeepsATokenThatFollowsARecordedEndOfSessions() {
-        await(users.endSessions(await(people.logIn(withGroups("dev"))).id()));
-        Providers.Verified later = withGroups("dev");
-        startNewVersion();
-
-        assertThat(groupsAfter(later)).containsExactly(DEVS);
-    }
-
-    @ParameterizedTest
-    @ValueSource(ints = {0, 1})
-    void revocationByAnOlderVersionAppliesToAUserThatReusesAnId(int secondsUntilReuse) {
-        createJob();
-        await(users.endSessions(JOB.id()));
-        await(users.remove(JOB.id()));
-        clock.move(Duration.ofSeconds(secondsUntilReuse));
-        createJob();
-        String token = newJobToken();
-        endSessionsAndUpgrade(JOB.id());
-
-        assertFails(assumeJob(token), DENIED, "were ended");
-    }
-
-    @Test
-    void revocationByAnOlderVersionAppliesAfterAFailedEndOfSessions() {
-        createJob();
-        UserService failing = serviceThatDelays(
-                IdentityCommand.SetSessionSecret.class,
-                CompletableFuture.failedFuture(new FlareException(Fault.UNAVAILABLE, "No leader")));
-        assertThatThrownBy(() -> await(failing.endSessions(JOB.id()))).hasMessageContaining("No leader");
-        String token = newJobToken();
-        endSessionsAndUpgrade(JOB.id());
-
-        assertFails(assumeJob(token), DENIED, "were ended");
-    }
-
-    @Test
-    void revocationByAnOlderVersionAppliesAfterALateEndOfSessionsOfARemovedUser() {
-        createJob();
-        await(users.endSessions(JOB.id()));
-        CompletableFuture<Void> release = new CompletableFuture<>();
-        CompletionStage<Void> late = serviceThatDelays(IdentityCommand.SetSessionSecret.class, release)
-                .endSessions(JOB.id());
-        Awaitility.await().until(() -> release.getNumberOfDependents() > 0);
-        await(metadata.submit(new Command.RemoveUser(JOB.id())));
-        clock.move(Duration.ofSeconds(1));
-        createJob();
-        String token = newJobToken();
-        endSessionsAndUpgrade(JOB.id());
-        release.complete(null);
-        await(late);
-
-        assertFails(assumeJob(token), DENIED, "were ended");
-    }
-
-    @Test
     void overlappingEndsOfSessionsReviveNoToken() {
         createJob();
         CompletableFuture<Void> release = new CompletableFuture<>();
-        UserService delaying = serviceThatDelays(Command.SaveCursor.class, release);
+        UserService delaying = serviceThatDelaysARecord(release);
         CompletionStage<Void> first = delaying.endSessions(JOB.id());
         Awaitility.await().until(() -> release.getNumberOfDependents() > 0);
         String token = newJobToken();
@@ -461,114 +327,6 @@ class ExternalUsersTest extends ProviderFixture {
         await(second);
 
         assertFails(assumeJob(token), DENIED, "were ended");
-    }
-
-    @Test
-    void endOfSessionsCorrectsACutoffFromAClockThatWasFarAhead() {
-        createJob();
-        await(serviceWithClockOffset(Duration.ofDays(365)).endSessions(JOB.id()));
-        await(users.endSessions(JOB.id()));
-        clock.move(Duration.ofMinutes(15));
-
-        assertThat(await(assumeJob(newJobToken())).user().id()).isEqualTo(JOB.id());
-    }
-
-    @Test
-    void withdrawalCorrectsTheCutoffOfAnUndatedLoginFromAClockThatWasFarAhead() {
-        CanonicalId id = logInWithUndatedToken("adm", "dev").id();
-        await(new ExternalUsers(serviceWithClockOffset(Duration.ofDays(365)))
-                .logInWithToken(undatedToken(Duration.ofHours(1))));
-        assertThat(groupsAfter(withGroups("adm", "dev"))).containsExactly(DEVS);
-
-        await(users.policies().changeUser(id, Change.none(), Change.removing(List.of(ADMINS))));
-        clock.move(Duration.ofMinutes(15));
-
-        assertThat(groupsAfter(withGroups("adm", "dev"))).containsExactlyInAnyOrder(ADMINS, DEVS);
-    }
-
-    @Test
-    void endOfSessionsAfterABrowserLoginCorrectsARemovalFromAClockThatWasFarAhead() {
-        CanonicalId removed = await(people.logIn(withGroups("dev"))).id();
-        await(serviceWithClockOffset(Duration.ofDays(365)).remove(removed));
-        assertFails(people.logInWithToken(withGroups("dev")), DENIED, "was removed");
-
-        await(users.endSessions(await(people.logIn(withGroups("dev"))).id()));
-        clock.move(Duration.ofMinutes(15));
-
-        assertThat(groupsAfter(withGroups("dev"))).containsExactly(DEVS);
-    }
-
-    @ParameterizedTest
-    @CsvSource({"-PT30S, true", "-PT2H, true", "-PT30S, false", "-PT2H, false"})
-    void endOfSessionsOnANodeWithASlowClockRejectsEarlierTokens(Duration offset, boolean isRepeated) {
-        createJob();
-        String token = newJobToken();
-        if (isRepeated) {
-            await(users.endSessions(JOB.id()));
-        }
-        await(serviceWithClockOffset(offset).endSessions(JOB.id()));
-
-        assertFails(assumeJob(token), DENIED, "were ended");
-        assertThat(await(assumeJob(newJobToken())).user().id()).isEqualTo(JOB.id());
-    }
-
-    @Test
-    void endOfSessionsKeepsACutoffFromAClockThatWasSlightlyAhead() {
-        createJob();
-        String token = mock.token(Map.of("iat", clock.instant().getEpochSecond() + 20));
-        await(serviceWithClockOffset(Duration.ofSeconds(30)).endSessions(JOB.id()));
-        await(users.endSessions(JOB.id()));
-
-        assertFails(assumeJob(token), DENIED, "were ended");
-    }
-
-    @Test
-    void undatedLoginOnANodeWithASlowClockKeepsEarlierTokensFromRestoringAGroup() {
-        logInWithUndatedToken("adm", "dev");
-        Providers.Verified unused = withGroups("adm", "dev");
-        ExternalUsers onSlowNode = new ExternalUsers(serviceWithClockOffset(Duration.ofHours(-2)));
-        assertThat(await(onSlowNode.logInWithToken(undatedToken(Duration.ofHours(1))))
-                        .groups())
-                .containsExactly(DEVS);
-
-        assertThat(groupsAfter(unused)).containsExactly(DEVS);
-    }
-
-    @Test
-    void endOfSessionsOnANodeWithASlowClockRevivesNoTokenThatAnOlderVersionRevoked() {
-        createJob();
-        clock.move(Duration.ofMinutes(1));
-        String token = newJobToken();
-        endSessionsAndUpgrade(JOB.id());
-        await(serviceWithClockOffset(Duration.ofSeconds(-30)).endSessions(JOB.id()));
-
-        assertFails(assumeJob(token), DENIED, "were ended");
-        assertThat(await(assumeJob(newJobToken())).user().id()).isEqualTo(JOB.id());
-    }
-
-    @Test
-    void withdrawalOnANodeWithASlowClockRevivesNoToken() {
-        CanonicalId id = await(people.logIn(withGroups("adm", "dev"))).id();
-        clock.move(Duration.ofHours(1));
-        Providers.Verified unused = withGroups("adm", "dev");
-        await(users.policies().changeUser(id, Change.none(), Change.removing(List.of(ADMINS))));
-        await(serviceWithClockOffset(Duration.ofHours(-2))
-                .policies()
-                .changeUser(id, Change.none(), Change.removing(List.of(DEVS))));
-
-        assertFails(people.logInWithToken(unused), DENIED, "has no permissions");
-    }
-
-    @Test
-    void revocationByAnOlderVersionRejectsALongLivedTokenWithoutAnIssueTime() {
-        Providers.Verified older = undatedToken(Duration.ofDays(30));
-        endSessionsAndUpgrade(await(people.logInWithToken(older)).id());
-        clock.move(Duration.ofSeconds(2));
-
-        assertFails(people.logInWithToken(older), DENIED, "were ended");
-        assertThat(groupsAfter(undatedToken(Duration.ofDays(30)))).containsExactly(DEVS);
-        clock.move(Duration.ofDays(29));
-        assertFails(people.logInWithToken(older), DENIED, "were ended");
     }
 
     @ParameterizedTest
@@ -722,17 +480,6 @@ class ExternalUsersTest extends ProviderFixture {
         assertThat(token.claims().all("groups")).isEmpty();
     }
 
-    /** Uses another instance of the service, so that the tests see only the stored time. Its first write fails. */
-    private void startNewVersion() {
-        clock.move(Duration.ofSeconds(1));
-        UnwritableMetadata starting = new UnwritableMetadata(metadata);
-        try (StartupWrites writes = new StartupWrites()) {
-            new UserService(starting, Duration.ofSeconds(5), clock).recordUpgrade(writes);
-            starting.acceptWrites();
-            await(writes.whenCommitted());
-        }
-    }
-
     private void createJob() {
         await(users.create(JOB, Optional.empty()));
         await(users.changeTrustRules(
@@ -748,36 +495,18 @@ class ExternalUsersTest extends ProviderFixture {
         return new WebIdentities(providers, users).resolve(token, Optional.of(JOB.name()), AuditEntry.NONE);
     }
 
-    private UserService serviceWithClockOffset(Duration offset) {
-        return new UserService(metadata, Duration.ofSeconds(5), Clock.offset(clock, offset));
-    }
-
-    /** Returns a service whose first command of the type waits for {@code release}, and fails if that fails. */
-    private UserService serviceThatDelays(Class<?> type, CompletionStage<Void> release) {
+    /** Returns a service whose first record of a revocation waits for {@code release}. */
+    private UserService serviceThatDelaysARecord(CompletionStage<Void> release) {
         AtomicBoolean isFirst = new AtomicBoolean(true);
         Metadata delaying = new ForwardingMetadata(() -> metadata) {
             @Override
             public <R> CompletionStage<R> submit(Command<R> command, Duration limit) {
-                return turnOf(command).thenCompose(released -> super.submit(command, limit));
-            }
-
-            @Override
-            public <R> CompletionStage<R> submitInSession(long session, Command<R> command, Duration limit) {
-                return turnOf(command).thenCompose(released -> super.submitInSession(session, command, limit));
-            }
-
-            private CompletionStage<Void> turnOf(Command<?> command) {
-                return type.isInstance(command) && isFirst.getAndSet(false) ? release : CompletableFuture.allOf();
+                return command instanceof Command.SaveCursor && isFirst.getAndSet(false)
+                        ? release.thenCompose(released -> super.submit(command, limit))
+                        : super.submit(command, limit);
             }
         };
         return new UserService(delaying, Duration.ofSeconds(5), clock);
-    }
-
-    /** Ends the sessions as an older version did, without recording the time. */
-    private void endSessionsAndUpgrade(CanonicalId id) {
-        await(metadata.submit(
-                new IdentityCommand.SetSessionSecret(id, SessionSecret.random(new SecureRandom()), true)));
-        startNewVersion();
     }
 
     private Providers.Verified undatedToken(Duration lifetime) {
@@ -785,15 +514,8 @@ class ExternalUsersTest extends ProviderFixture {
                 Map.of("groups", "dev", "exp", clock.instant().plus(lifetime).getEpochSecond()))));
     }
 
-    private UserInfo logInWithUndatedToken(String... groups) {
-        return await(people.logInWithToken(await(providers.verify(mock.token(Map.of("groups", List.of(groups)))))));
-    }
-
     private void finishUpgrade() {
-        tokenInterval = Duration.ofSeconds(ExternalIdentity.MAX_CLOCK_SKEW_SECONDS + 1);
-        for (int level = 12; level <= FeatureLevel.SUPPORTED; level++) {
-            await(metadata.submit(new Command.RaiseFeatureLevel(level), Duration.ofSeconds(5)));
-        }
+        await(metadata.submit(new Command.RaiseFeatureLevel(FeatureLevel.SUPPORTED)));
     }
 
     private Set<GroupName> groupsAfter(Providers.Verified token) {
@@ -806,7 +528,7 @@ class ExternalUsersTest extends ProviderFixture {
 
     /** Returns a token of Anna that is newer than everything before it. */
     private Providers.Verified token(Map<String, ?> changes) {
-        clock.move(tokenInterval);
+        clock.move(TOKEN_INTERVAL);
         Map<String, Object> claims = new HashMap<>(
                 Map.of("preferred_username", "anna", "iat", clock.instant().getEpochSecond()));
         claims.putAll(changes);

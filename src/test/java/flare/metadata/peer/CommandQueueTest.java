@@ -12,7 +12,6 @@ import flare.metadata.peer.MetadataActor.Submit;
 import flare.model.Fault;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
@@ -83,17 +82,6 @@ class CommandQueueTest {
     }
 
     @Test
-    void rejectsACommandThatRequiresAnEarlierSession() {
-        Submit outdated = add(bucket(1), OptionalLong.of(SESSION), NOW);
-        Submit current = add(bucket(2), OptionalLong.of(SESSION + 1), NOW);
-        Packed packed = queue.pack(MOST, SESSION + 1, NOW);
-        assertThat(submits(packed.batch())).containsExactly(current);
-        assertThat(packed.rejected()).hasSize(1);
-        assertThat(packed.rejected().get(0).submit()).isEqualTo(outdated);
-        assertThat(packed.rejected().get(0).reason().fault()).isEqualTo(Fault.UNAVAILABLE);
-    }
-
-    @Test
     void rejectsTimedOutCommandsWithoutCountingTheirBytes() {
         for (int i = 0; i < 4; i++) {
             add(bucket(i), NOW - 1);
@@ -140,12 +128,8 @@ class CommandQueueTest {
     }
 
     private Submit add(Command<?> command, long lastProposalNanos) {
-        return add(command, OptionalLong.empty(), lastProposalNanos);
-    }
-
-    private Submit add(Command<?> command, OptionalLong session, long lastProposalNanos) {
         Submit submit =
-                new Submit(command, CommandBytes.of(command), session, lastProposalNanos, new CompletableFuture<>());
+                new Submit(command, CommandBytes.of(command), lastProposalNanos, new CompletableFuture<>());
         queue.add(submit);
         return submit;
     }

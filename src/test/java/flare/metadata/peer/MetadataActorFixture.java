@@ -13,7 +13,6 @@ import flare.model.FlareException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
@@ -72,7 +71,7 @@ abstract class MetadataActorFixture {
 
     static CompletableFuture<Object> tell(ActorRef<MetadataActor.Message> actor, Command<?> command, Duration limit) {
         CompletableFuture<Object> result = new CompletableFuture<>();
-        actor.tell(MetadataActor.Submit.within(limit, command, OptionalLong.empty(), result));
+        actor.tell(MetadataActor.Submit.within(limit, command, result));
         return result;
     }
 
