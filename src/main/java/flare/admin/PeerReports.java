@@ -4,7 +4,6 @@ import flare.admin.doctor.ClusterReports;
 import flare.admin.doctor.Doctor;
 import flare.admin.doctor.Finding;
 import flare.admin.doctor.ProcessReport;
-import flare.admin.doctor.Severity;
 import flare.admin.doctor.SharedSettings;
 import flare.admin.json.Status;
 import flare.metadata.Command.OpenSession;
@@ -28,11 +27,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import org.jspecify.annotations.Nullable;
 
 /**
- * Collects the reports of all API processes that have a live session. A report is a status with additional fields, so a
- * process of an older version still contributes its alarms.
+ * Collects the reports of all API processes that have a live session. A report is a status with additional fields.
  *
  * @param settings the settings of this process, which the other processes must share
  */
@@ -45,15 +42,14 @@ public record PeerReports(MetadataReader reader, PeerCalls calls, SharedSettings
 
     private static final Duration TIMEOUT = Doctor.QUICK_TIMEOUT.plusSeconds(3);
 
-    private static final Finding OLDER_VERSION = new Finding(
-            "API process",
-            "this process",
-            Severity.WARN,
-            "runs an older version, which reports its alarms but not its checks or settings",
-            "Upgrade it, or run 'flare doctor' on its machine");
+    /** The fields that a report adds to the status. */
+    record Details(List<Finding> checks, Map<String, List<String>> fingerprints) {
 
-    /** The fields that a report adds to the status. An older version sends neither. */
-    record Details(@Nullable List<Finding> checks, @Nullable Map<String, List<String>> fingerprints) {}
+        Details {
+            checks = List.copyOf(checks);
+            fingerprints = Map.copyOf(fingerprints);
+        }
+    }
 
     /** Reads the sessions from the local metadata, because the reports are also needed when there is no leader. */
     CompletionStage<ClusterReports> collect(CompletionStage<ProcessReport> local, String scope) {
@@ -111,11 +107,7 @@ public record PeerReports(MetadataReader reader, PeerCalls calls, SharedSettings
     static ProcessReport parse(String name, byte[] json) {
         try {
             Details details = Json.read(json, Details.class);
-            return new ProcessReport(
-                    name,
-                    Json.read(json, Status.class),
-                    Objects.requireNonNullElse(details.checks(), List.of(OLDER_VERSION)),
-                    Objects.requireNonNullElse(details.fingerprints(), Map.of()));
+            return new ProcessReport(name, Json.read(json, Status.class), details.checks(), details.fingerprints());
         } catch (IOException e) {
             throw new UncheckedIOException("its response is not a status", e);
         }

@@ -23,9 +23,7 @@ final class DiagnosisLines {
     }
 
     static void printVerdict(Diagnosis diagnosis, PrintWriter out) {
-        if (diagnosis.verdict() != null) {
-            out.println(String.format("%-9s %s", diagnosis.verdict(), diagnosis.summary()));
-        }
+        out.println(String.format("%-9s %s", diagnosis.verdict(), diagnosis.summary()));
     }
 
     /** Prints one line for each problem and warning. Warnings with the same remedy share a line. */

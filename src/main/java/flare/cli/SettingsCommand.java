@@ -81,7 +81,7 @@ final class SettingsCommand extends CommandGroup {
     /** Describes the coding setting, including the scheme that {@code auto} has chosen. */
     static String coding(Status.Cluster cluster) {
         if (!"auto".equals(cluster.coding())) {
-            return Objects.requireNonNullElse(cluster.coding(), "off");
+            return cluster.coding();
         }
         return cluster.codingScheme() == null
                 ? "auto (too few data nodes or zones for a scheme, so objects are stored as copies)"

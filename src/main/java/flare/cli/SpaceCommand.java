@@ -67,7 +67,7 @@ final class SpaceCommand implements Runnable {
         totals(space.totals(), out);
         out.println("Raft log  " + Text.bytes(space.raftLogBytes()) + " on all peers together");
         HistoryTotals history = space.history();
-        if (history != null && history.histories() > 0) {
+        if (history.histories() > 0) {
             out.println("history   " + Text.bytes(history.bytes()) + " of deleted and overwritten objects, in "
                     + Text.count(history.records(), "change") + " of " + Text.count(history.histories(), "bucket"));
         }

@@ -1,22 +1,16 @@
 package flare.cli;
 
 import flare.admin.doctor.Diagnosis;
-import flare.admin.http.LeaderProxy;
 import flare.admin.json.CertificateStatus;
 import flare.admin.json.Status;
 import flare.admin.json.WorkerStatus;
 import flare.cli.common.AdminConnection;
-import flare.cli.common.CommandFailedException;
-import flare.cli.common.ExitCode;
 import flare.cli.common.Text;
 import java.io.PrintWriter;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
-import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -38,78 +32,22 @@ import picocli.CommandLine.Option;
 @SuppressWarnings("NullAway.Init") // set by picocli
 final class StatusCommand implements Callable<Integer> {
 
-    private static final String UNKNOWN = "Cannot get the status of background work and alarms: ";
-
     @Mixin
     private AdminConnection server;
 
     @Option(names = "--all", description = "Also list the workers that have nothing to do.")
     private boolean all;
 
-    /**
-     * The cluster's background work, which runs on the leader.
-     *
-     * @param unknown the reason why the leader could not be queried, or empty if it was
-     */
-    private record Work(List<WorkerStatus> workers, Optional<String> unknown) {
-
-        /** Returns the JSON fields about workers, which override those in the server's status response. */
-        Map<String, Object> fields() {
-            return unknown.isEmpty()
-                    ? Map.of("workers", workers)
-                    : Map.of("workers", workers, "workersUnknown", unknown.get());
-        }
-    }
-
     @Override
     public Integer call() {
         byte[] response = server.fetch("/admin/status?scope=cluster");
         Diagnosis diagnosis = server.read(response, Diagnosis.class);
-        if (diagnosis.verdict() == null) {
-            return showOlderServer(response);
-        }
         server.show(response, Status.class, (status, out) -> {
             DiagnosisLines.printVerdict(diagnosis, out);
             DiagnosisLines.printBriefly(diagnosis, out);
             printDetails(status, out);
         });
         return DiagnosisLines.exitCode(diagnosis);
-    }
-
-    /** An older server reports only on itself, so this command asks the leader for the alarms. */
-    private int showOlderServer(byte[] response) {
-        Work work = work(server.read(response, Status.class));
-        Status status = server.show(response, work.fields(), Status.class, this::printWithoutVerdict);
-        work.unknown.ifPresent(why -> {
-            server.printText(out -> {
-                out.println();
-                out.println(UNKNOWN + why);
-            });
-            server.printToErrorIfJson(UNKNOWN + why);
-        });
-        boolean alarmed = work.workers.stream().anyMatch(worker -> worker.alarm() != null);
-        if (alarmed || !problems(status).isEmpty()) {
-            return ExitCode.FAILURE;
-        }
-        return work.unknown.isEmpty() ? 0 : ExitCode.UNREACHABLE;
-    }
-
-    /** Returns the server's problems from {@code obstacles}, or from {@code problem} on older servers. */
-    private static List<String> problems(Status status) {
-        List<String> obstacles = status.obstacles() == null ? List.of() : status.obstacles();
-        return obstacles.isEmpty() && status.problem() != null ? List.of(status.problem()) : obstacles;
-    }
-
-    private void printWithoutVerdict(Status status, PrintWriter out) {
-        // An alarm of the heal worker means that data is lost or stays unprotected, so it comes first.
-        status.workers().stream()
-                .filter(worker -> worker.heals() && worker.alarm() != null)
-                .forEach(heal -> out.println("PROBLEM   " + heal.alarm()));
-        problems(status).forEach(problem -> out.println("PROBLEM   " + problem));
-        if (status.warnings() != null) {
-            status.warnings().forEach(warning -> out.println("WARNING   " + warning));
-        }
-        printDetails(status, out);
     }
 
     private void printDetails(Status status, PrintWriter out) {
@@ -167,44 +105,6 @@ final class StatusCommand implements Callable<Integer> {
         if (hidden > 0) {
             out.println(Text.count(hidden, "idle worker") + "; --all shows " + (hidden == 1 ? "it" : "them"));
         }
-    }
-
-    private Work work(Status status) {
-        Status.Raft raft = status.raft();
-        if (raft == null || raft.leading()) {
-            return new Work(status.workers(), Optional.empty());
-        }
-        String leaderUrl = raft.leaderUrl();
-        // A follower also runs some local workers. Show those only if they have an alarm.
-        List<WorkerStatus> own = status.workers().stream()
-                .filter(worker -> worker.alarm() != null)
-                .toList();
-        return leaderUrl == null ? unknown(own, "the leader or its admin URL is unknown") : workOf(leaderUrl, own);
-    }
-
-    private Work workOf(String leaderUrl, List<WorkerStatus> own) {
-        try {
-            Optional<AdminConnection> leader = server.to(leaderUrl);
-            if (leader.isPresent()) {
-                List<WorkerStatus> workers =
-                        leader.get().fetch("/admin/status", Status.class).workers();
-                return new Work(Stream.concat(workers.stream(), own.stream()).toList(), Optional.empty());
-            }
-            // The connection to the leader would expose the token, so let the server ask the leader.
-            Status merged = server.fetch("/admin/status/leader", Status.class);
-            return new Work(
-                    merged.workers(),
-                    Objects.requireNonNull(merged.warnings()).stream()
-                            .filter(warning -> warning.startsWith(LeaderProxy.NO_PROGRESS))
-                            .findFirst()
-                            .map(warning -> "the leader does not respond"));
-        } catch (CommandFailedException e) {
-            return unknown(own, String.valueOf(e.getMessage()));
-        }
-    }
-
-    private static Work unknown(List<WorkerStatus> own, String why) {
-        return new Work(own, Optional.of(why));
     }
 
     private static String certificate(CertificateStatus certificate) {

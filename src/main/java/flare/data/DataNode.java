@@ -64,8 +64,8 @@ public interface DataNode extends CopyProvider {
 
     /**
      * Makes the node compute a shard from other shards of its stripe. The node stores the result only if it has the
-     * requested length and checksum (invariant E5). Fails with REFUSED only if this node rejects the request, as
-     * versions without erasure coding do. The failure of a source is never reported as REFUSED.
+     * requested length and checksum (invariant E5). Fails with REFUSED only if this node rejects the request.
+     * The failure of a source is never reported as REFUSED.
      */
     default CompletionStage<CopyReceipt> reconstruct(ChunkId shard, ReconstructRequest request) {
         return CompletableFuture.failedFuture(new DataNodeException(
@@ -75,7 +75,7 @@ public interface DataNode extends CopyProvider {
     /**
      * Returns a deleted or quarantined copy to service if it is intact and as expected. If a copy is already in
      * service, returns its receipt. Fails with NOT_FOUND if the node has none, and with BUSY if a search is still running
-     * after a short wait. Versions without this operation fail with REFUSED.
+     * after a short wait.
      */
     default CompletionStage<CopyReceipt> restore(ChunkId chunk, CopyReceipt expected) {
         return CompletableFuture.failedFuture(new DataNodeException(
@@ -93,7 +93,7 @@ public interface DataNode extends CopyProvider {
 
     /**
      * Reports that repair needs nothing that the node deleted before its start, so that a full disk may empty its whole
-     * trash. Versions without this operation fail with REFUSED.
+     * trash.
      */
     default CompletionStage<Done> releaseTrash() {
         return CompletableFuture.failedFuture(new DataNodeException(

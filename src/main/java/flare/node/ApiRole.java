@@ -1,6 +1,5 @@
 package flare.node;
 
-import flare.node.startup.UpgradeRecord;
 import flare.admin.ApiProcess;
 import flare.admin.ClusterTrace;
 import flare.admin.KeyAdministration;
@@ -33,6 +32,7 @@ import flare.node.process.Await;
 import flare.node.process.ShutdownStack;
 import flare.node.startup.DirectoryBuckets;
 import flare.node.startup.RootCredentialsFlag;
+import flare.node.startup.UpgradeRecord;
 import flare.object.ReclaimableSpace;
 import flare.object.common.ObjectEnvironment;
 import flare.object.service.MetadataBucketService;

@@ -246,24 +246,14 @@ final class Secrets {
         }
     }
 
-    /**
-     * Warns if the root secret file contains a byte order mark or several lines, because clients may then be using a
-     * different secret than the server. Older versions of Flare treated the byte order mark as part of the secret.
-     * Additional lines are still part of the secret.
-     */
+    /** Warns if the root secret file has several lines, because clients may then be using only one of them as the secret. */
     static void warnOfUnexpectedContent(Path rootSecretFile) {
         try {
-            String text = Files.isRegularFile(rootSecretFile) ? SecretFile.readWithMarks(rootSecretFile) : "";
-            if (SecretFile.clean(text).lines().count() > 1) {
+            if (Files.isRegularFile(rootSecretFile)
+                    && SecretFile.read(rootSecretFile).lines().count() > 1) {
                 LOG.warn(
                         "{} has several lines, and all of them are used as the secret key. Remove every "
                                 + "line except the key.",
-                        rootSecretFile);
-            }
-            if (text.contains(SecretFile.BYTE_ORDER_MARK)) {
-                LOG.warn(
-                        "{} contains a byte order mark, which is ignored. Clients must not include the mark"
-                                + " in the secret key.",
                         rootSecretFile);
             }
         } catch (IOException e) {

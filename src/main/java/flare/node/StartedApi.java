@@ -13,7 +13,6 @@ import flare.node.process.Await;
 import flare.s3.S3Endpoint;
 import java.time.Duration;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
@@ -71,7 +70,7 @@ record StartedApi(
         // supply it. The status still shows both.
         CompletionStage<List<String>> warnings = admin.status()
                 .statusWithout(Set.of(StatusWarning.Kind.DISK_LOSS, StatusWarning.Kind.MISSING_KEY))
-                .thenApply(status -> Objects.requireNonNullElse(status.warnings(), List.of()));
+                .thenApply(status -> status.warnings());
         Await.orElse("Reading the status", warnings, READ_LIMIT, List.of()).forEach(LOG::warn);
     }
 

@@ -88,8 +88,7 @@ export class NewUserDialog extends BucketChoice {
     if (this.forBucket) {
       return put('policies', this.bucket, bucketPolicy(this.bucket, this.permissions === 'bucket-write' ? 'write' : 'read'));
     }
-    // A cluster below feature level 9 cannot attach policies, but it can store an inline copy.
-    return put('attached-policies', this.permissions).catch(() => put('policies', this.permissions));
+    return put('attached-policies', this.permissions);
   }
 }
 customElements.define('flare-new-user', NewUserDialog);

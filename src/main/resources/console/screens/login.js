@@ -24,10 +24,7 @@ class Login extends Part {
     try {
       this.providers = await listProviders();
     } catch (failure) {
-      // An older node of the cluster has no providers, and keys still work.
-      if (!(failure instanceof ServerError && failure.status === 404)) {
-        this.providerFailure = failure;
-      }
+      this.providerFailure = failure;
     }
   }
 

@@ -25,12 +25,11 @@ class ClusterReportsTest {
     void isOnlyDegradedWhileWritesWorkAndNoAlarmIsRaised() {
         Finding down = new Finding("data node", "2", Severity.FAIL, "does not respond", "Start it");
         ProcessReport leader = report("a", Map.of(), down);
-        ProcessReport blocked = PeerReports.parse(
-                "b", "{\"nodes\":[],\"workers\":[],\"obstacles\":[\"no space\"]}".getBytes(StandardCharsets.UTF_8));
+        ProcessReport blocked = parseReport("b", "", "\"no space\"");
 
         assertThat(diagnose(leader).verdict()).hasToString("DEGRADED");
         assertThat(diagnose(report("b", Map.of(), down)).verdict()).isEqualTo(Verdict.UNKNOWN);
-        assertThat(diagnose(leader, olderReport("b", "{\"name\":\"audit\",\"alarm\":\"stuck\"}"))
+        assertThat(diagnose(leader, parseReport("b", "{\"name\":\"audit\",\"alarm\":\"stuck\"}", ""))
                         .verdict())
                 .isEqualTo(Verdict.UNHEALTHY);
         assertThat(diagnose(leader, blocked).verdict()).isEqualTo(Verdict.UNHEALTHY);
@@ -65,13 +64,13 @@ class ClusterReportsTest {
     }
 
     @Test
-    void usesTheAlarmsOfAnOlderLeader() {
-        ProcessReport older = olderReport("a", "{\"name\":\"scrub\",\"alarm\":\"1 chunk has no good copy\"}");
+    void recognizesUnreadableDataInAnAlarmOfThePreviousRelease() {
+        ProcessReport leader = parseReport("a", "{\"name\":\"scrub\",\"alarm\":\"1 chunk has no good copy\"}", "");
 
-        Diagnosis diagnosis = diagnose(older, report("b", fingerprints("", "password", OLD)));
+        Diagnosis diagnosis = diagnose(leader, report("b", fingerprints("", "password", OLD)));
 
         assertThat(diagnosis.summary()).isEqualTo("some objects cannot be read");
-        assertThat(diagnosis.findings()).extracting(Finding::check).containsExactly("alarm", "API process");
+        assertThat(diagnosis.findings()).extracting(Finding::check).containsExactly("alarm");
     }
 
     @Test
@@ -103,12 +102,14 @@ class ClusterReportsTest {
     }
 
     private static ProcessReport report(String name, Map<String, List<String>> fingerprints, Finding... checks) {
-        return new ProcessReport(name, olderReport(name, "").status(), List.of(checks), fingerprints);
+        return new ProcessReport(name, parseReport(name, "", "").status(), List.of(checks), fingerprints);
     }
 
     /** The process "a" is the leader. */
-    private static ProcessReport olderReport(String name, String worker) {
-        String json = "{\"nodes\":[],\"raft\":{\"leading\":%s},\"workers\":[%s]}".formatted(name.equals("a"), worker);
+    private static ProcessReport parseReport(String name, String worker, String obstacle) {
+        String json = """
+                {"nodes":[],"nodesWithVoters":[],"raft":{"leading":%s},"workers":[%s],"obstacles":[%s],"warnings":[],
+                "checks":[],"fingerprints":{}}""".formatted(name.equals("a"), worker, obstacle);
         return PeerReports.parse(name, json.getBytes(StandardCharsets.UTF_8));
     }
 }

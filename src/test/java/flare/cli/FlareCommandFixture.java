@@ -23,13 +23,8 @@ abstract class FlareCommandFixture {
             "reason":"full","copies":12,"bytes":3145728,"freeBytes":10,"totalBytes":100,"addedLater":true}""";
 
     /** The status response of a leader. */
-    static final String LEADER = """
-            {"version":"0.1.0","cluster":null,"raft":{"peer":"api-1","leader":"api-1","term":3,"leading":true,\
-            "appliedIndex":95,"committedIndex":96,"sessionLive":true},"nodes":[],"sessions":null,"counts":null,"workers":\
-            [{"name":"heal","state":"busy","done":1,"left":4,"perSecond":0.5,"secondsLeft":8,"note":"","alarm":null}],\
-            "problem":null}""";
-
     final List<String> requests = new ArrayList<>();
+
     final StringWriter out = new StringWriter();
     final StringWriter err = new StringWriter();
 

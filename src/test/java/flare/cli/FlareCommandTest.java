@@ -9,8 +9,6 @@ import flare.testing.FreePorts;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintWriter;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -51,17 +49,6 @@ class FlareCommandTest extends FlareCommandFixture {
                 .asString()
                 .startsWith("flare: Cannot reach a server at http://127.0.0.1:" + free)
                 .endsWith("Start one with 'flare server', or give its admin URL with --admin.");
-    }
-
-    @Test
-    void distinguishesUnresponsiveServerFromUnreachableServer() throws Exception {
-        try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            String url = "http://127.0.0.1:" + silent.getLocalPort();
-            // Name the silent server as the leader, because requests to the leader have a shorter timeout.
-            response = LEADER.replace("\"leading\":true", "\"leading\":false,\"leaderUrl\":\"" + url + "\"");
-            assertThat(run("status")).isEqualTo(3);
-            assertThat(out.toString()).contains(url + " accepted the connection but did not respond within 3 s");
-        }
     }
 
     @Test

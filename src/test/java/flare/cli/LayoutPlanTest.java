@@ -126,11 +126,11 @@ class LayoutPlanTest {
                 new StripeStatus(stored, 0, 0),
                 null,
                 null,
-                null,
+                List.of(),
                 List.of(),
                 null,
                 null,
-                null,
-                null);
+                List.of(),
+                List.of());
     }
 }

@@ -111,7 +111,8 @@ class MemberCommandsTest extends FlareCommandFixture {
     @Test
     void changesTheClustersSettings() {
         response = """
-                {"id":"c","epoch":1,"featureLevel":1,"wantedCopies":3,"chunkBytes":8388608,"placementStrategy":"round-robin"}""";
+                {"id":"c","epoch":1,"featureLevel":1,"wantedCopies":3,"chunkBytes":8388608,"placementStrategy":"round-robin",\
+                "coding":"off","failureDomain":"disk"}""";
         assertThat(run("settings", "show")).isZero();
         assertThat(out.toString())
                 .contains("copies          3")
@@ -125,7 +126,7 @@ class MemberCommandsTest extends FlareCommandFixture {
         assertThat(run("settings", "set")).isEqualTo(2);
 
         response = """
-                {"id":"c","placementStrategy":"round-robin","warning":"More copies."}""";
+                {"id":"c","placementStrategy":"round-robin","coding":"auto","failureDomain":"disk","warning":"More copies."}""";
         assertThat(run("settings", "set", "coding=auto", "--force")).isZero();
         assertThat(requests).endsWith("POST /admin/settings?coding=auto&force=true null");
         assertThat(out.toString()).contains("Warning: More copies.");

@@ -2,10 +2,16 @@ package flare.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests the status and space commands. */
 class StatusCommandTest extends FlareCommandFixture {
+
+    private static final Map<String, String> HEALTHY_FIELDS = Map.of(
+            "verdict", "\"HEALTHY\"", "findings", "[]", "nodesWithVoters", "[]", "obstacles", "[]", "warnings", "[]");
 
     private static final String TOTALS = """
             {"counted":%s,"stored":{"objectBytes":2048,"olderBytes":1024,"uploadBytes":5,"blobBytes":4096,"deadBytes":7,\
@@ -15,13 +21,13 @@ class StatusCommandTest extends FlareCommandFixture {
 
     @Test
     void showsTheStatus() {
-        response = """
+        response = status("""
                 {"version":"0.1.0","cluster":{"id":"c","epoch":1,"featureLevel":1,"wantedCopies":3,"chunkBytes":8388608,\
                 "placementStrategy":"round-robin"},"raft":{"peer":"api-1","leader":"api-1","term":3,"leading":true,\
                 "appliedIndex":95,"committedIndex":96,"sessionLive":true},"nodes":[%s],"sessions":null,"counts":\
                 {"objects":7,"blobs":7,"chunks":9,"deadBlobs":0,"freed":2,"pending":0,"repairs":4},"workers":\
                 [{"name":"heal","state":"busy","done":1,"left":4,"perSecond":0.5,"secondsLeft":8,"note":"","alarm":null}],\
-                "problem":null}""".formatted(NODE);
+                "problem":null}""".formatted(NODE));
 
         assertThat(run("status")).isZero();
         assertThat(out.toString())
@@ -35,7 +41,7 @@ class StatusCommandTest extends FlareCommandFixture {
 
     @Test
     void listsOnlyWorkersThatAreBusyWaitingPausedOrFailingUnlessAllAreRequested() {
-        response = """
+        response = status("""
                 {"version":"0.1.0","verdict":"HEALTHY","summary":"no failed checks","nodes":[],"workers":[
                 {"name":"heal","state":"busy","note":""},
                 {"name":"rebalance","state":"idle","note":"waiting for healing"},
@@ -43,7 +49,7 @@ class StatusCommandTest extends FlareCommandFixture {
                 {"name":"events","state":"failing","note":""},
                 {"name":"node-sync","state":"idle","note":"","alarm":"a wrong disk"},
                 {"name":"lifecycle","state":"idle","note":"next pass at noon","routineNote":true},
-                {"name":"reclaim","state":"done","note":""}]}""";
+                {"name":"reclaim","state":"done","note":""}]}""");
 
         assertThat(run("status")).isZero();
         assertThat(out.toString())
@@ -60,12 +66,12 @@ class StatusCommandTest extends FlareCommandFixture {
 
     @Test
     void showsTheCodingSchemeAndTheRebuild() {
-        response = """
+        response = status("""
                 {"version":"0.1.0","cluster":{"id":"c","wantedCopies":3,"coding":"auto","codingScheme":"4+2",\
                 "failureDomain":"zone"},"nodes":[%s],"survives":{"summary":"1 more disk: node 3 is unavailable"},\
                 "stripes":{"bytesByScheme":{"4+2":4096,"2+2":2048},"parityBytes":4096,"missingShards":2},\
                 "rebuild":{"doneBytes":1024,"totalBytes":4096,"bytesPerSecond":512,"secondsLeft":6},"workers":\
-                [{"name":"heal","state":"busy","left":4,"perSecond":0.5,"secondsLeft":8,"note":""}]}""".formatted(NODE.replace("draining", "lost"));
+                [{"name":"heal","state":"busy","left":4,"perSecond":0.5,"secondsLeft":8,"note":""}]}""".formatted(NODE.replace("draining", "lost")));
 
         assertThat(run("status")).isZero();
         assertThat(out.toString())
@@ -77,15 +83,15 @@ class StatusCommandTest extends FlareCommandFixture {
 
     @Test
     void showsAWaitingAndAFinishedRebuild() {
-        response = """
+        response = status("""
                 {"version":"0.1.0","nodes":[],"rebuild":{"totalBytes":4096},"workers":[{"name":"heal",\
-                "state":"idle","note":"no node"}]}""";
+                "state":"idle","note":"no node"}]}""");
         assertThat(run("status")).isZero();
         assertThat(out.toString()).contains("rebuild   0 bytes of 4.0 KiB, waiting: no node\n");
 
-        response = """
+        response = status("""
                 {"version":"0.1.0","nodes":[],"workers":[],"rebuild":{"doneBytes":4096,"bytesPerSecond":8192,\
-                "workedSeconds":1,"finishedAt":"2027-01-01T12:00:00Z"}}""";
+                "workedSeconds":1,"finishedAt":"2027-01-01T12:00:00Z"}}""");
         assertThat(run("status")).isZero();
 
         assertThat(out.toString()).contains("rebuild   finished at 2027-01-01T12:00:00Z: 4.0 KiB in 1 s, 8.0 KiB/s\n");
@@ -96,18 +102,10 @@ class StatusCommandTest extends FlareCommandFixture {
     }
 
     @Test
-    void showsTheWarningsOfTheStatusWithoutFailing() {
-        response = """
-                {"version":"0.1.0","nodes":[],"workers":[],"problem":null,"warnings":["a single voter"]}""";
-        assertThat(run("status")).isZero();
-        assertThat(out.toString()).startsWith("WARNING   a single voter\n");
-    }
-
-    @Test
     void showsTheFreeSpaceOfASharedDiskOnce() {
         String node = NODE.replace("\"id\":3", "\"id\":%d,\"volume\":\"%s\"");
-        response = """
-                {"version":"0.1.0","nodes":[%s,%s,%s],"workers":[]}""".formatted(node.formatted(1, "a"), node.formatted(2, "b"), node.formatted(3, "a"));
+        response = status("""
+                {"version":"0.1.0","nodes":[%s,%s,%s],"workers":[]}""".formatted(node.formatted(1, "a"), node.formatted(2, "b"), node.formatted(3, "a")));
 
         assertThat(run("status")).isZero();
         assertThat(out.toString())
@@ -118,84 +116,53 @@ class StatusCommandTest extends FlareCommandFixture {
 
     @Test
     void showsTheCertificate() {
-        response = """
+        response = status("""
                 {"version":"0.1.0","nodes":[],"workers":[],"certificate":{"names":["a","*.a"],\
-                "notAfter":"2027-01-01T00:00:00Z","expired":true,"problem":"x.key: damaged"},"problem":null}""";
+                "notAfter":"2027-01-01T00:00:00Z","expired":true,"problem":"x.key: damaged"},"problem":null}""");
         assertThat(run("status")).isZero();
         assertThat(out.toString())
                 .contains(
                         "https     a, *.a, EXPIRED on 2027-01-01T00:00:00Z; the new certificate IS NOT SERVED: x.key: damaged");
     }
 
-    @Test
-    void exitsWith1OnProblem() {
-        response = """
-                {"version":"0.1.0","nodes":[],"workers":[],"problem":"no leader is known"}""";
+    @ParameterizedTest
+    @CsvSource({"HEALTHY, 0", "DEGRADED, 0", "UNHEALTHY, 1", "UNKNOWN, 3"})
+    void startsWithTheVerdictAndTheFindingsAndExitsAccordingly(String verdict, int exitCode) {
+        response = status("""
+                {"verdict":"%s","summary":"the reason","nodes":[],"workers":[],"findings":[\
+                {"check":"ready","subject":"","severity":"FAIL","value":"no live session"},\
+                {"check":"status","subject":"","severity":"WARN","value":"a single voter"}]}""".formatted(verdict));
 
-        assertThat(run("status", "--json")).isEqualTo(1);
-        assertThat(out.toString()).contains("\"problem\" : \"no leader is known\"");
-    }
-
-    @Test
-    void exitsWith1WhenWritesAreImpossible() {
-        response = """
-                {"version":"0.1.0","nodes":[],"workers":[],"problem":null,"obstacles":["2 nodes are needed","no live session"]}""";
-
-        assertThat(run("status")).isEqualTo(1);
-        assertThat(out.toString()).startsWith("PROBLEM   2 nodes are needed\nPROBLEM   no live session\n");
-    }
-
-    @Test
-    void exitsWith1OnWorkerAlarmFromLeaderOrFollower() {
-        String alarmed = LEADER.replace("\"alarm\":null", "\"alarm\":\"no good copy\"");
-        response = alarmed;
-        assertThat(run("status")).isEqualTo(1);
-        assertThat(out.toString()).contains("ALARM: no good copy");
-
-        String own = "http://127.0.0.1:" + server.getAddress().getPort();
-        for (String[] words : new String[][] {{"status"}, {"status", "--json"}}) {
-            responses.add(LEADER.replace("\"leading\":true", "\"leading\":false,\"leaderUrl\":\"" + own + "\""));
-            assertThat(run(words)).isEqualTo(1);
-        }
-        assertThat(out.toString()).contains("\"alarm\" : \"no good copy\"");
-    }
-
-    @Test
-    void showsTheWorkThatTheLeaderDoes() {
-        String own = "http://127.0.0.1:" + server.getAddress().getPort();
-        String follower = LEADER.replace("\"leading\":true", "\"leading\":false,\"leaderUrl\":\"" + own + "\"");
-        responses.add(follower);
-        responses.add(LEADER);
-        assertThat(run("status")).isZero();
-        assertThat(out.toString()).contains("heal    busy   1     4");
-    }
-
-    @Test
-    void exitsWith3WhenLeaderIsUnreachable() {
-        responses.add(LEADER.replace("\"leading\":true", "\"leading\":false,\"leaderUrl\":\"http://127.0.0.1:1\""));
-        assertThat(run("status")).isEqualTo(3);
+        assertThat(run("status")).isEqualTo(exitCode);
         assertThat(out.toString())
-                .contains("and alarms: Cannot reach a server at http://127.0.0.1:1")
-                .doesNotContain("heal");
-
-        responses.add(LEADER.replace("\"leading\":true", "\"leading\":false"));
-        assertThat(run("status", "--json")).isEqualTo(3);
-        assertThat(err.toString()).contains("and alarms: the leader or its admin URL is unknown");
+                .matches("(?s)" + verdict
+                        + " +the reason\nPROBLEM   ready: no live session\nWARNING   a single voter\n.*");
+        assertThat(run("status", "--json")).isEqualTo(exitCode);
+        assertThat(out.toString()).contains("\"summary\" : \"the reason\"");
     }
 
     @Test
-    void doesNotSendTokenInPlainTextToAnotherHost() {
-        responses.add(LEADER.replace("\"leading\":true", "\"leading\":false,\"leaderUrl\":\"http://192.0.2.1:8001\""));
-        response = LEADER.replace("\"alarm\":null", "\"alarm\":\"no good copy\"");
+    void failsOnAResponseWithoutAVerdict() {
+        response = "{\"nodes\":[],\"workers\":[],\"findings\":[]}";
 
-        assertThat(run("status", "--token", "secret")).isEqualTo(1);
-        assertThat(out.toString()).contains("no good copy");
-        assertThat(requests).anyMatch(request -> request.startsWith("GET /admin/status/leader"));
+        assertThat(run("status")).isEqualTo(1);
+        assertThat(err.toString()).contains("is not a Flare admin API");
+    }
+
+    /** Adds the fields of a healthy status that the JSON lacks. */
+    private static String status(String json) {
+        StringBuilder fields = new StringBuilder("{");
+        HEALTHY_FIELDS.forEach((name, value) -> {
+            if (!json.contains('"' + name + '"')) {
+                fields.append('"' + name + "\":" + value + ",");
+            }
+        });
+        return fields + json.substring(1);
     }
 
     private static String space(boolean counted) {
         return """
-                {"totals":%s,"nodes":[{"id":1,"copyBytes":8192,"freedCopies":2,"freedBytes":1000,"trashBytes":24,\
+                {"totals":%s,"history":{},"nodes":[{"id":1,"copyBytes":8192,"freedCopies":2,"freedBytes":1000,"trashBytes":24,\
                 "freeBytes":-1,"totalBytes":-1}],"buckets":[{"name":"photos","owner":"","objects":7,"bytes":2048,\
                 "olderVersions":2,"olderBytes":1024,"uploads":1,"uploadBytes":5}],"next":"photos",\
                 "waiting":["2 copies wait on node 1: they are being deleted now"]}""".formatted(TOTALS.formatted(counted));
@@ -226,8 +193,8 @@ class StatusCommandTest extends FlareCommandFixture {
         assertThat(out.toString())
                 .contains("stored    still being counted")
                 .containsPattern("\nphotos +7 +\\? +2 +\\? +1 +\\?\n");
-        response = """
-                {"version":"0.1.0","raft":null,"nodes":[],"workers":[],"problem":null,"space":%s}""".formatted(TOTALS.formatted(true));
+        response = status("""
+                {"version":"0.1.0","raft":null,"nodes":[],"workers":[],"problem":null,"space":%s}""".formatted(TOTALS.formatted(true)));
         assertThat(run("status")).isZero();
         assertThat(out.toString())
                 .contains("role      data only")
@@ -236,24 +203,24 @@ class StatusCommandTest extends FlareCommandFixture {
     }
 
     @Test
-    void saysFirstThatDataCannotBeRebuiltAndPredictsNoEnd() {
-        response = """
-                {"version":"0.1.0","nodes":[],"obstacles":["no live session"],"rebuild":{"doneBytes":1024,\
+    void predictsNoEndIfDataCannotBeRebuilt() {
+        response = status("""
+                {"version":"0.1.0","nodes":[],"verdict":"UNHEALTHY","rebuild":{"doneBytes":1024,\
                 "totalBytes":4096,"bytesPerSecond":512,"secondsLeft":6},"workers":[{"name":"heal","state":"idle",\
-                "left":4,"perSecond":0.5,"secondsLeft":8,"note":"","alarm":"some data cannot be rebuilt"}]}""";
+                "left":4,"perSecond":0.5,"secondsLeft":8,"note":"","alarm":"some data cannot be rebuilt"}]}""");
 
         assertThat(run("status")).isEqualTo(1);
         assertThat(out.toString())
-                .startsWith("PROBLEM   some data cannot be rebuilt\n")
+                .contains("ALARM: some data cannot be rebuilt\n")
                 .contains("rebuild   1.0 KiB of 4.0 KiB, stopped")
                 .doesNotContain("ends in", "bytes/s", "0.5", "8 s");
     }
 
     @Test
     void showsTheDirectoriesOfListedDisksAndTheSizesOfARecode() {
-        response = """
+        response = status("""
                 {"version":"0.1.0","nodes":[%s],"workers":[{"name":"recode","state":"busy","done":2048,"left":4096,\
-                "perSecond":1024,"note":""}]}""".formatted(NODE.replace("\"id\":3", "\"id\":3,\"directory\":\"/mnt/disk3\""));
+                "perSecond":1024,"note":""}]}""".formatted(NODE.replace("\"id\":3", "\"id\":3,\"directory\":\"/mnt/disk3\"")));
 
         assertThat(run("status")).isZero();
         assertThat(out.toString()).contains("DIRECTORY", ":9002  /mnt/disk3  full", "2.0 KiB  4.0 KiB  1.0 KiB");

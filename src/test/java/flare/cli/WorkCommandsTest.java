@@ -255,12 +255,13 @@ class WorkCommandsTest extends FlareCommandFixture {
     @Test
     void showsDoctorFindingsAndExitsWith1OnFailure() {
         response = """
-                {"worst":"FAIL","findings":[\
+                {"verdict":"DEGRADED","summary":"failed checks: data node","worst":"FAIL","findings":[\
                 {"check":"fsync","subject":"metadata in /x","severity":"OK","value":"1.00 ms","wayOut":null},\
                 {"check":"data node","subject":"3 at u","severity":"FAIL","value":"does not answer","wayOut":"start it"}]}""";
         assertThat(run("doctor")).isEqualTo(1);
         assertThat(requests).singleElement().asString().startsWith("GET /admin/doctor?scope=cluster ");
         assertThat(out.toString()).isEqualTo("""
+                        DEGRADED  failed checks: data node
                         FAIL  data node, 3 at u: does not answer
                               -> start it
                         2 checks, 1 passed

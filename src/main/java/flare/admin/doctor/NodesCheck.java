@@ -194,7 +194,7 @@ public final class NodesCheck implements Check {
                                 DiskCheck.SYNC,
                                 "data node " + subject,
                                 "not measured: " + reason(failure),
-                                "Older versions cannot measure fsync. If the node is up to date, see its log")
+                                "See the node's log")
                         : DiskCheck.syncs("data node " + subject, times));
     }
 

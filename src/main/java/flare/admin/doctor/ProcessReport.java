@@ -5,7 +5,6 @@ import flare.admin.json.WorkerStatus;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 
 /**
  * The contribution of one process to a {@link Diagnosis}.
@@ -27,13 +26,9 @@ public record ProcessReport(String name, Status status, List<Finding> checks, Ma
     }
 
     boolean isUnhealthy() {
-        return !obstacles().isEmpty()
+        return !status.obstacles().isEmpty()
                 || status.workers().stream().anyMatch(worker -> worker.alarm() != null)
                 || reportsUnreadableData();
-    }
-
-    private List<String> obstacles() {
-        return Objects.requireNonNullElse(status.obstacles(), List.of());
     }
 
     boolean reportsUnreadableData() {
@@ -50,12 +45,12 @@ public record ProcessReport(String name, Status status, List<Finding> checks, Ma
                 findings.add(new Finding("alarm", "worker " + worker.name(), Severity.FAIL, alarm, null));
             }
         }
-        for (String obstacle : obstacles()) {
+        for (String obstacle : status.obstacles()) {
             if (checks.stream().map(Finding::value).noneMatch(obstacle::equals)) {
                 findings.add(ReadyCheck.notReady(obstacle));
             }
         }
-        for (String warning : Objects.requireNonNullElse(status.warnings(), List.<String>of())) {
+        for (String warning : status.warnings()) {
             if (!isReported(warning, Severity.WARN)) {
                 findings.add(new Finding(Diagnosis.STATUS_WARNING, "", Severity.WARN, warning, null));
             }

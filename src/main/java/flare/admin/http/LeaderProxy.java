@@ -43,14 +43,7 @@ public final class LeaderProxy {
 
     private static final String STATUS = "/admin/status";
 
-    /** The status with the leader's workers. On the admin port, the plain status has this process's workers. */
-    private static final String LEADER_STATUS = STATUS + "/leader";
-
-    private static final Set<String> OPERATOR_CALLS =
-            Set.of("GET " + LEADER_STATUS, "GET /admin/repair", "POST /admin/reclaim");
-
-    /** The start of the warning in a status that lacks the leader's workers. */
-    public static final String NO_PROGRESS = "the progress of background work is unavailable because the leader ";
+    private static final Set<String> OPERATOR_CALLS = Set.of("GET /admin/repair", "POST /admin/reclaim");
 
     private final ActorSystem<?> system;
     private final AdminPort port;
@@ -82,7 +75,6 @@ public final class LeaderProxy {
     public CompletionStage<HttpResponse> handle(HttpRequest request) {
         return switch (request.method().value() + " " + request.getUri().path()) {
             case "GET " + STATUS -> status(request);
-            case "GET " + LEADER_STATUS -> status(request.withUri(STATUS));
             case "GET /admin/figures" -> metricsHistory(request);
             case "GET /admin/repair" -> forwardToLeader(AdminBody.discard(request, system), READ_TIMEOUT);
             case "POST /admin/reclaim" -> forwardToLeader(AdminBody.discard(request, system), RECLAIM_TIMEOUT);
@@ -206,9 +198,9 @@ public final class LeaderProxy {
         if (raft == null || raft.leading()) {
             return own;
         }
-        List<String> warnings = new ArrayList<>(status.warnings() == null ? List.of() : status.warnings());
-        warnings.add(
-                NO_PROGRESS + (raft.leaderUrl() == null ? "is not known" : raft.leaderUrl() + " does not respond"));
+        List<String> warnings = new ArrayList<>(status.warnings());
+        warnings.add("the progress of background work is unavailable because the leader "
+                + (raft.leaderUrl() == null ? "is not known" : raft.leaderUrl() + " does not respond"));
         return with(own, Map.of("warnings", warnings));
     }
 

@@ -36,8 +36,7 @@ public record EncryptionStatus(
     public EncryptionStatus {
         masterKeys = List.copyOf(masterKeys);
         missing = List.copyOf(missing);
-        // An older server does not send this field.
-        memoryOnly = memoryOnly == null ? List.of() : List.copyOf(memoryOnly);
+        memoryOnly = List.copyOf(memoryOnly);
         copies = copies == null ? List.of() : List.copyOf(copies);
         shares = shares == null ? List.of() : List.copyOf(shares);
         shareLosses = shareLosses == null ? Map.of() : Map.copyOf(shareLosses);

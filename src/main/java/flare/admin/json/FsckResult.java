@@ -10,7 +10,7 @@ import java.util.Objects;
  * @param rows the number of rows checked
  * @param problems the number of problems found
  * @param first descriptions of the first problems
- * @param peers the ids of the checked Raft peers. An older server omits this field and the next.
+ * @param peers the ids of the checked Raft peers. The previous release omits this field and the next.
  * @param incomplete the reason for each peer that could not be checked
  */
 public record FsckResult(

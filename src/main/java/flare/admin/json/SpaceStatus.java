@@ -8,7 +8,6 @@ import org.jspecify.annotations.Nullable;
  * The JSON of {@code GET /admin/space}.
  *
  * @param raftLogBytes the total size of the Raft logs of the peers that responded
- * @param history null from an older server
  * @param buckets one page of buckets, sorted by name; their byte counts are 0 while {@code totals.counted} is false
  * @param next the {@code after} parameter for the next page, or null on the last page
  * @param waiting the reasons why some space has not been reclaimed yet
@@ -16,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 public record SpaceStatus(
         SpaceTotals totals,
         long raftLogBytes,
-        @Nullable HistoryTotals history,
+        HistoryTotals history,
         List<NodeSpace> nodes,
         List<BucketSpace> buckets,
         @Nullable String next,

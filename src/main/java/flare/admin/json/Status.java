@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * {@code cluster}, {@code sessions}, {@code counts} and {@code space} are null and {@code problem} gives the reason.
  *
  * @param raft null in a process that runs only data nodes
- * @param survives null if the metadata cannot be read, and from an older server
+ * @param survives null if the metadata cannot be read
  * @param stripes null in the same cases as {@code survives}
  * @param history null in the same cases as {@code survives}
  * @param recode null in the same cases as {@code survives}
@@ -35,20 +35,19 @@ public record Status(
         @Nullable StripeStatus stripes,
         @Nullable RecodeStatus recode,
         @Nullable RebuildStatus rebuild,
-        @Nullable List<Integer> nodesWithVoters,
+        List<Integer> nodesWithVoters,
         List<WorkerStatus> workers,
         @Nullable CertificateStatus certificate,
         @Nullable String problem,
-        @Nullable List<String> obstacles,
-        @Nullable List<String> warnings) {
+        List<String> obstacles,
+        List<String> warnings) {
 
     public Status {
         nodes = List.copyOf(nodes);
         workers = List.copyOf(workers);
-        // An older server sends none of these fields.
-        nodesWithVoters = nodesWithVoters == null ? List.of() : List.copyOf(nodesWithVoters);
-        obstacles = obstacles == null ? List.of() : List.copyOf(obstacles);
-        warnings = warnings == null ? List.of() : List.copyOf(warnings);
+        nodesWithVoters = List.copyOf(nodesWithVoters);
+        obstacles = List.copyOf(obstacles);
+        warnings = List.copyOf(warnings);
     }
 
     public static Status withoutMetadata(
@@ -80,7 +79,7 @@ public record Status(
     }
 
     /**
-     * The cluster's identity and replicated settings. An older server sends none of the fields about erasure coding.
+     * The cluster's identity and replicated settings.
      *
      * @param coding the setting: off, auto or a scheme such as 4+2
      * @param codingScheme the scheme for new objects, or null if they are stored as copies
@@ -94,9 +93,9 @@ public record Status(
             int wantedCopies,
             int chunkBytes,
             String placementStrategy,
-            @Nullable String coding,
+            String coding,
             @Nullable String codingScheme,
-            @Nullable String failureDomain,
+            String failureDomain,
 
             @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
             String warning) {}

@@ -34,17 +34,19 @@ record CursorStore(IdentityStore store) {
     /** Retries after a conflict, which means that this process did not know the current term. */
     private CompletionStage<Void> save(String key, WorkerCursor value, int attempts) {
         long term = store.metadata().status().term();
-        return store.submit(new Command.SaveCursor(workerName(key), value, term)).exceptionallyCompose(failure -> {
-            if (attempts > 1
-                    && FlareException.unwrap(failure) instanceof FlareException known
-                    && known.fault() == Fault.CONFLICT) {
-                return CompletableFuture.allOf()
-                        .thenComposeAsync(
-                                waited -> save(key, value, attempts - 1),
-                                CompletableFuture.delayedExecutor(SAVE_BACKOFF.toMillis(), TimeUnit.MILLISECONDS));
-            }
-            return CompletableFuture.failedFuture(failure);
-        });
+        return store.submit(new Command.SaveCursor(workerName(key), value, term))
+                .exceptionallyCompose(failure -> {
+                    if (attempts > 1
+                            && FlareException.unwrap(failure) instanceof FlareException known
+                            && known.fault() == Fault.CONFLICT) {
+                        return CompletableFuture.allOf()
+                                .thenComposeAsync(
+                                        waited -> save(key, value, attempts - 1),
+                                        CompletableFuture.delayedExecutor(
+                                                SAVE_BACKOFF.toMillis(), TimeUnit.MILLISECONDS));
+                    }
+                    return CompletableFuture.failedFuture(failure);
+                });
     }
 
     /** Encodes a hash of the key in letters, because the name of a worker cannot contain digits. */

@@ -1,6 +1,5 @@
 package flare.auth.iam;
 
-import java.time.Instant;
 import flare.auth.iam.UserService.TokenCutoffs;
 import flare.metadata.Command;
 import flare.metadata.FeatureLevel;
@@ -14,6 +13,7 @@ import flare.model.user.SessionSecret;
 import flare.model.user.UserInfo;
 import flare.model.user.UserName;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;

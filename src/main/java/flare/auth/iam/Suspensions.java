@@ -23,9 +23,7 @@ record Suspensions(IdentityStore store, UserService users) {
             if (!enabled) {
                 return disable("user " + found.get().name(), command);
             }
-            return found.get().enabled()
-                    ? CompletableFuture.allOf()
-                    : enable(id, true, command);
+            return found.get().enabled() ? CompletableFuture.allOf() : enable(id, true, command);
         });
     }
 
@@ -42,9 +40,7 @@ record Suspensions(IdentityStore store, UserService users) {
             }
             return key.get().enabled()
                     ? CompletableFuture.allOf()
-                    : store.featureLevel()
-                            .thenCompose(level -> enable(
-                                    id, level < FeatureLevel.RENEWED_KEYS, command));
+                    : store.featureLevel().thenCompose(level -> enable(id, level < FeatureLevel.RENEWED_KEYS, command));
         });
     }
 

@@ -10,7 +10,7 @@ import java.util.concurrent.CompletionStage;
  * Stores the latest time at which an older version, which recorded no revocation times, may have been running.
  *
  * <p>Processes that start together can overwrite each other's time. Any of their times is late enough, because a process
- * records it only after the older processes have stopped.
+ * that has waited for an older one to stop records the time again.
  */
 final class UpgradeTime {
 
@@ -27,6 +27,7 @@ final class UpgradeTime {
     private static final String STARTS = "upgrade";
     /** Earlier releases recorded the stop of an older process under this key. */
     private static final String STOPS = "upgrade-stops";
+
     private static final String FIRST_MILLIS = "first-millis";
     private static final String LAST_MILLIS = "millis";
 

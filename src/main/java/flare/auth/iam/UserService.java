@@ -57,7 +57,7 @@ public final class UserService {
         this.accounts = new AccountReader(store);
     }
 
-    /** Records that a version that stored no revocation times may have run until now. Call it only after all such processes have stopped. */
+    /** Records that a version that stored no revocation times may have run until now. */
     public void recordUpgrade(StartupWrites writes) {
         upgradeTime.record(writes);
     }
@@ -177,7 +177,8 @@ public final class UserService {
      */
     public CompletionStage<UserInfo> logInExternal(ExternalLogin login) {
         return findByOrigin(login.identity().provider(), login.identity().subject())
-                .thenCompose(user -> user.isPresent() ? CompletableFuture.completedFuture(false) : revocations.isNameReserved(login))
+                .thenCompose(user ->
+                        user.isPresent() ? CompletableFuture.completedFuture(false) : revocations.isNameReserved(login))
                 .thenCompose(isReserved -> {
                     if (isReserved) {
                         throw new FlareException(

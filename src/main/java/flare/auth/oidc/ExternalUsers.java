@@ -140,8 +140,7 @@ final class ExternalUsers {
             if (existing.isPresent()) {
                 ExternalLogin withdrawal =
                         mapping.toWithdrawal(newId(), existing.get().providerGrants(), denies);
-                withdrawn =
-                        unlessSuperseded(mapping, existing.get(), () -> users.logInExternal(withdrawal));
+                withdrawn = unlessSuperseded(mapping, existing.get(), () -> users.logInExternal(withdrawal));
             }
             return withdrawn.thenRun(() -> {
                 throw denied("Cannot determine whether a Deny applies to you. " + mapping.describePermissionClaims());
@@ -190,8 +189,7 @@ final class ExternalUsers {
         return CompletableFuture.completedFuture(mapping)
                 .thenCompose(claims -> users.logInExternal(claims.toLogin(id, false)))
                 .exceptionallyCompose(failure -> isOverLimit(failure)
-                        ? users.logInExternal(withdrawal)
-                                .thenCompose(done -> CompletableFuture.failedFuture(failure))
+                        ? users.logInExternal(withdrawal).thenCompose(done -> CompletableFuture.failedFuture(failure))
                         : CompletableFuture.failedFuture(failure));
     }
 

@@ -32,7 +32,6 @@ final class AdminClient {
 
     private final String admin;
     private final Supplier<Optional<String>> token;
-    private final Duration requestTimeout;
     private @Nullable HttpClient reusedClient;
     private final String notFoundHint;
     private final boolean readsLocalToken;
@@ -44,21 +43,11 @@ final class AdminClient {
      * @param notFoundHint a sentence that is added to the error message for status 404, or an empty string
      * @param readsLocalToken true if the server may name the file that contains its token
      */
-    AdminClient(
-            String admin,
-            Supplier<Optional<String>> token,
-            Duration requestTimeout,
-            String notFoundHint,
-            boolean readsLocalToken) {
+    AdminClient(String admin, Supplier<Optional<String>> token, String notFoundHint, boolean readsLocalToken) {
         this.readsLocalToken = readsLocalToken;
         this.admin = admin;
         this.token = token;
-        this.requestTimeout = requestTimeout;
         this.notFoundHint = notFoundHint;
-    }
-
-    Optional<String> token() {
-        return located.or(token);
     }
 
     /** Returns the body of a successful response. */
@@ -98,12 +87,12 @@ final class AdminClient {
 
     private HttpClient client() {
         return RenewingHttpClient.builderFor(admin)
-                .connectTimeout(requestTimeout.compareTo(CONNECT_TIMEOUT) < 0 ? requestTimeout : CONNECT_TIMEOUT)
+                .connectTimeout(CONNECT_TIMEOUT)
                 .build();
     }
 
     private HttpResponse<InputStream> exchange(HttpClient client, String path, HttpRequest.Builder request) {
-        token().ifPresent(found -> authorize(request, found));
+        located.or(token).ifPresent(found -> authorize(request, found));
         HttpRequest built = request.uri(target(path)).build();
         try {
             return client.send(built, BodyHandlers.ofInputStream());

@@ -9,7 +9,6 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.time.Duration;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -23,8 +22,6 @@ import picocli.CommandLine.Spec;
 public final class AdminConnection {
 
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(30);
-    /** The timeout for requests to other servers of the cluster, such as the leader. */
-    private static final Duration PEER_TIMEOUT = Duration.ofSeconds(3);
 
     /** The timeout for operations such as reclaim, which respond only when their work is done. */
     private static final Duration OPERATION_TIMEOUT = Duration.ofHours(1);
@@ -57,7 +54,6 @@ public final class AdminConnection {
     @SuppressWarnings("NullAway.Init") // set by picocli
     private CommandSpec command;
 
-    private Duration requestTimeout = REQUEST_TIMEOUT;
     private String notFoundHint = "";
     private @Nullable AdminClient client;
 
@@ -65,25 +61,6 @@ public final class AdminConnection {
     public void setNotFoundHint(String hint) {
         notFoundHint = hint;
         client = null;
-    }
-
-    /**
-     * Returns a connection with a short timeout to another server of the cluster. Returns empty if that would expose
-     * the token: this connection uses TLS or loopback, but the new connection would use neither.
-     */
-    public Optional<AdminConnection> to(String url) {
-        Optional<String> used = client().token();
-        boolean isTokenSafe = isPrivate(admin) && used.isPresent();
-        if (isTokenSafe && !isPrivate(url)) {
-            return Optional.empty();
-        }
-        AdminConnection other = new AdminConnection();
-        other.admin = url;
-        other.token = used.orElse(null);
-        other.json = json;
-        other.command = command;
-        other.requestTimeout = PEER_TIMEOUT;
-        return Optional.of(other);
     }
 
     private Optional<String> findToken() {
@@ -109,17 +86,17 @@ public final class AdminConnection {
 
     /** Sends a GET request and prints the response as text or JSON. */
     public <T> T get(String path, Class<T> type, Printer<T> printer) {
-        return show(send(path, HttpRequest.newBuilder().GET().timeout(requestTimeout)), type, printer);
+        return show(send(path, HttpRequest.newBuilder().GET().timeout(REQUEST_TIMEOUT)), type, printer);
     }
 
     /** Sends a GET request and returns the raw JSON without printing it. */
     public byte[] fetch(String path) {
-        return send(path, HttpRequest.newBuilder().GET().timeout(requestTimeout));
+        return send(path, HttpRequest.newBuilder().GET().timeout(REQUEST_TIMEOUT));
     }
 
     /** Sends a GET request and returns the parsed response without printing it. */
     public <T> T fetch(String path, Class<T> type) {
-        return fetch(path, type, requestTimeout);
+        return fetch(path, type, REQUEST_TIMEOUT);
     }
 
     public <T> T fetch(String path, Class<T> type, Duration timeout) {
@@ -128,12 +105,12 @@ public final class AdminConnection {
 
     /** Returns a function that fetches paths without a progress line. */
     public <T> Function<String, T> poller(Class<T> type) {
-        return path -> read(receive(path, HttpRequest.newBuilder().GET().timeout(requestTimeout)), type);
+        return path -> read(receive(path, HttpRequest.newBuilder().GET().timeout(REQUEST_TIMEOUT)), type);
     }
 
     /** Sends a POST request without a progress line, and returns the parsed response without printing it. */
     public <T> T postQuietly(String path, Class<T> type) {
-        return read(receive(path, withBody("POST", Body.EMPTY).timeout(requestTimeout)), type);
+        return read(receive(path, withBody("POST", Body.EMPTY).timeout(REQUEST_TIMEOUT)), type);
     }
 
     public <T> T post(String path, Class<T> type, Printer<T> printer) {
@@ -173,7 +150,7 @@ public final class AdminConnection {
 
     /** Sends a request with any method and an optional JSON body, and prints the response. */
     public <T> T request(String method, String path, Body body, Class<T> type, Printer<T> printer) {
-        return show(send(path, withBody(method, body).timeout(requestTimeout)), type, printer);
+        return show(send(path, withBody(method, body).timeout(REQUEST_TIMEOUT)), type, printer);
     }
 
     private static HttpRequest.Builder withBody(String method, Body body) {
@@ -194,7 +171,7 @@ public final class AdminConnection {
     public void sendQuietly(String method, String path) {
         send(
                 path,
-                HttpRequest.newBuilder().method(method, BodyPublishers.noBody()).timeout(requestTimeout));
+                HttpRequest.newBuilder().method(method, BodyPublishers.noBody()).timeout(REQUEST_TIMEOUT));
     }
 
     public void printText(Consumer<PrintWriter> text) {
@@ -215,7 +192,7 @@ public final class AdminConnection {
 
     public void printDocument(String path) {
         PrintWriter out = command.commandLine().getOut();
-        Text.json(out, send(path, HttpRequest.newBuilder().GET().timeout(requestTimeout)));
+        Text.json(out, send(path, HttpRequest.newBuilder().GET().timeout(REQUEST_TIMEOUT)));
         out.flush();
     }
 
@@ -230,15 +207,6 @@ public final class AdminConnection {
         }
         out.flush();
         return read;
-    }
-
-    /** Prints a response after replacing some of its fields with values from another server. */
-    public <T> T show(byte[] body, Map<String, Object> fields, Class<T> type, Printer<T> printer) {
-        try {
-            return show(Json.with(body, fields), type, printer);
-        } catch (IOException e) {
-            throw client().notAdminApi();
-        }
     }
 
     /** Prints a value that was assembled from several responses. */
@@ -300,7 +268,7 @@ public final class AdminConnection {
     /** Returns the shared client. A client per request would accumulate threads and connections while a command polls. */
     private AdminClient client() {
         if (client == null) {
-            client = new AdminClient(admin, this::findToken, requestTimeout, notFoundHint, usesLocalToken());
+            client = new AdminClient(admin, this::findToken, notFoundHint, usesLocalToken());
         }
         return client;
     }

@@ -94,11 +94,9 @@ final class NodeCaller {
         return connections
                 .probe(request, stallTimeout)
                 .thenCompose(this::checkStatus)
-                .thenCompose(response -> text(response).thenApply(body -> {
-                    NodeHealth health = NodeWire.health(body);
-                    long nodeMillis = NodeWire.tokenClock(response).orElse(health.clockMillis());
-                    return new HealthResponse(health, reading.end(nodeMillis));
-                }));
+                .thenCompose(response -> text(response)
+                        .thenApply(body ->
+                                new HealthResponse(NodeWire.health(body), reading.end(NodeWire.tokenClock(response)))));
     }
 
     static HttpRequest request(NodeCall call) {

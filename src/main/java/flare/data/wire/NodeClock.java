@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * Changes to wall clocks do not affect the offset, so it stays valid until the node restarts.
  *
  * <p>Token expiry is not based on the wall clock, because a token issued while that clock is a day ahead could be
- * replayed for a day. The wall clock is used only for older nodes that do not report a monotonic clock.
+ * replayed for a day.
  */
 final class NodeClock {
 

@@ -17,7 +17,6 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.UUID;
 import org.apache.pekko.http.javadsl.model.HttpHeader;
 import org.apache.pekko.http.javadsl.model.HttpMessage;
@@ -107,11 +106,8 @@ final class NodeWire {
                 .toString();
     }
 
-    /** Returns the node's monotonic time, or empty for older nodes, which use the wall clock for token expiry. */
-    static OptionalLong tokenClock(HttpMessage health) {
-        return health.getHeader(TOKEN_CLOCK)
-                .map(header -> OptionalLong.of(Long.parseLong(header.value())))
-                .orElse(OptionalLong.empty());
+    static long tokenClock(HttpMessage health) {
+        return Long.parseLong(header(health, TOKEN_CLOCK));
     }
 
     static NodeHealth health(String body) {
@@ -129,11 +125,11 @@ final class NodeWire {
                 number(json, "freeBytes"),
                 DiskState.valueOf(json.path("disk").asText().toUpperCase(Locale.ROOT)),
                 number(json, "clockMillis"),
-                json.path("setAside").asLong(),
-                json.path("reserveBytes").asLong(-1),
-                json.path("trashBytes").asLong(-1),
+                number(json, "setAside"),
+                number(json, "reserveBytes"),
+                number(json, "trashBytes"),
                 json.path("volume").asText(""),
-                json.path("packsReady").asBoolean(true),
+                json.path("packsReady").asBoolean(),
                 new Slot(json.path("directory").asText(""), replaces));
     }
 

@@ -38,19 +38,14 @@ public final class ClusterSecret {
 
     private static final int MAX_REPEATED_LENGTH = 12;
 
-    /**
-     * One secret. Older versions of Flare treat a byte order mark as part of the secret. To stay compatible with them
-     * during a rolling upgrade, signing uses the secret exactly as written in the file. Verification accepts the secret
-     * both with and without the mark.
-     */
-    private record Key(SecretKeySpec written, SecretKeySpec clean, List<SecretKeySpec> accepted) {
+    /** One secret. The previous release signs with the line as it is written, so a form with a byte order mark is accepted too. */
+    private record Key(SecretKeySpec clean, List<SecretKeySpec> accepted) {
 
         static Key of(String line) {
             String clean = SecretFile.clean(line);
             return new Key(
-                    spec(line),
                     spec(clean),
-                    Stream.of(line, clean, SecretFile.BYTE_ORDER_MARK + clean)
+                    Stream.of(clean, line, SecretFile.BYTE_ORDER_MARK + clean)
                             .distinct()
                             .map(Key::spec)
                             .toList());
@@ -167,7 +162,7 @@ public final class ClusterSecret {
     }
 
     byte[] sign(String message) {
-        return sign(keys.get(0).written(), message);
+        return sign(keys.get(0).clean(), message);
     }
 
     /** Returns true if the message's signature under one of the accepted secrets matches. */
@@ -190,7 +185,7 @@ public final class ClusterSecret {
     public byte[] wrap(byte[] key) {
         try {
             Cipher cipher = Cipher.getInstance(WRAP);
-            cipher.init(Cipher.WRAP_MODE, wrapping(keys.get(0).written()));
+            cipher.init(Cipher.WRAP_MODE, wrapping(keys.get(0).clean()));
             return cipher.wrap(new SecretKeySpec(key, AES));
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException("The JDK does not support " + WRAP, e);

@@ -40,7 +40,7 @@ public record LogReport(long bytes, boolean purging) {
         return Message.valueOf("log " + bytes + " " + purging);
     }
 
-    /** Older versions respond with an empty message. */
+    /** Returns {@link #UNKNOWN} for a response that is not a report. */
     static LogReport fromResponse(Message response) {
         Matcher fields = RESPONSE.matcher(response.getContent().toStringUtf8());
         return fields.matches()

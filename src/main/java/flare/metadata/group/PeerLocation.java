@@ -24,7 +24,7 @@ public record PeerLocation(String directory, String volume) {
         return Message.valueOf(String.join("\0", peer, volume, directory));
     }
 
-    /** Older versions respond with an empty message. */
+    /** Returns {@link #UNKNOWN} if the response is not the location of this peer. */
     static PeerLocation fromResponse(Message response, String peer) {
         String[] fields = response.getContent().toStringUtf8().split("\0", -1);
         return fields.length >= 3 && fields[0].equals(peer) ? new PeerLocation(fields[2], fields[1]) : UNKNOWN;

@@ -51,21 +51,15 @@ final class MetadataActor extends AbstractBehavior<MetadataActor.Message> {
      *
      * @param lastProposalNanos the {@link System#nanoTime} after which the command is no longer proposed
      */
-    record Submit(
-            Command<?> command,
-            CommandBytes bytes,
-            long lastProposalNanos,
-            CompletableFuture<Object> result)
+    record Submit(Command<?> command, CommandBytes bytes, long lastProposalNanos, CompletableFuture<Object> result)
             implements Message {
 
         /** Creates the message. Retries stop before {@code limit}, so that the last attempt can finish within it. */
-        static Submit within(
-                Duration limit, Command<?> command, CompletableFuture<Object> result) {
+        static Submit within(Duration limit, Command<?> command, CompletableFuture<Object> result) {
             Duration half = limit.dividedBy(2);
             Duration early = limit.minus(RatisProperties.REQUEST_TIMEOUT);
             Duration last = early.compareTo(half) > 0 ? early : half;
-            return new Submit(
-                    command, CommandBytes.of(command), System.nanoTime() + last.toNanos(), result);
+            return new Submit(command, CommandBytes.of(command), System.nanoTime() + last.toNanos(), result);
         }
 
         boolean isTimedOut(long nowNanos) {

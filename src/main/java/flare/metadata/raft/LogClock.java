@@ -34,7 +34,7 @@ final class LogClock {
      */
     private static final long MAX_REPORT_DELAY_MILLIS = LogTime.PRECISION.toMillis();
 
-    /** Limits {@link #awaitsClocks}, because older versions never report their clocks. */
+    /** Limits {@link #awaitsClocks}, because a voter may never report its clock. */
     static final Duration CLOCK_WAIT = Duration.ofSeconds(15);
 
     private static final long NEVER = Long.MIN_VALUE;

@@ -27,7 +27,7 @@ final class QueryResponder {
         this.isStandalone = isStandalone;
     }
 
-    /** Returns an empty message after a failure, as older versions do, because an error would close the connection. */
+    /** Returns an empty message after a failure, because an error would close the connection. */
     CompletableFuture<Message> respond(Message request) {
         if (isStandalone) {
             // The Raft port of a standalone server has no authentication, and results can contain secret keys.

@@ -36,7 +36,7 @@ record ReadConfirmation(
     /**
      * Completes when all entries committed before the call are applied on this peer. Fails without a leader.
      *
-     * <p>Uses the read index protocol if possible. During a membership change or with older peers, commits an empty entry
+     * <p>Uses the read index protocol if possible. During a membership change, commits an empty entry
      * instead. Once that entry is applied locally, all entries committed before the call are applied too.
      */
     CompletionStage<Void> confirm() {
@@ -48,7 +48,7 @@ record ReadConfirmation(
         }
         return readIndex
                 .find()
-                // The leader announces the commit by itself, unless it runs an older version or the message is lost.
+                // The leader announces the commit by itself, unless the message is lost.
                 .<CompletionStage<Void>>thenApply(index -> awaitApplied(index, ReadIndex.HEDGE_DELAY))
                 .exceptionallyAsync(unconfirmed ->
                         log.propose(List.of()).thenCompose(entry -> awaitApplied(entry.index(), Duration.ZERO)))

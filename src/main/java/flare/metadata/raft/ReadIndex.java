@@ -34,7 +34,7 @@ final class ReadIndex {
     static final Duration HEDGE_DELAY = Duration.ofMillis(50);
 
     private static final Message TERM = Message.valueOf("term");
-    /** The start of a follower's request. The term and id are appended, except in older versions. */
+    /** The start of a follower's request. The term and id are appended. */
     private static final ByteString INDEX = ByteString.copyFromUtf8("read index");
 
     interface Group {
@@ -79,10 +79,7 @@ final class ReadIndex {
         this.timeout = timeout;
     }
 
-    /**
-     * Returns the read index. Fails if no leader is known, or if too few voters confirm the leader in time. Voters that
-     * run an older release cannot confirm.
-     */
+    /** Returns the read index. Fails if no leader is known, or if too few voters confirm the leader in time. */
     CompletionStage<Long> find() {
         Optional<Leading> leading = group.leading();
         if (leading.isPresent()) {
@@ -164,12 +161,13 @@ final class ReadIndex {
         return Message.valueOf(bytes.concat(ByteString.copyFromUtf8(group.own().toString())));
     }
 
-    /** Decodes a response. Older versions respond to every request with an empty message. */
+    /** Decodes a response. A peer that cannot confirm the leader responds with an empty message. */
     private static long number(Message response, RaftPeerId peerId) {
         return decode(response.getContent(), peerId)
-                .orElseThrow(() -> Unavailable.because("Peer " + peerId
-                        + " sent no valid response to a read index request. It may be unable to confirm the leader, may run "
-                        + "an older version, or may have been replaced."));
+                .orElseThrow(
+                        () -> Unavailable.because(
+                                "Peer " + peerId
+                                        + " sent no valid response to a read index request. It may be unable to confirm the leader, or may have been replaced."));
     }
 
     /** Returns the number in a {@link #message}, or empty if the message is not from the given peer. */

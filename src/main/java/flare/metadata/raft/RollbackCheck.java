@@ -203,7 +203,7 @@ final class RollbackCheck {
                     .filter(info -> RaftPeerId.valueOf(info.getServer().getId()).equals(own))
                     .mapToLong(info -> info.getCommitIndex())
                     .filter(index -> index > 0);
-            // Ratis forgets the commit indexes at a restart. Older versions have no record, and send an empty message.
+            // Ratis forgets the commit indexes at a restart. A peer without a record sends an empty message.
             Optional<Message> reply = rpc.ask(other, group, Message.valueOf(RECORDED_INDEX.concat(own.toByteString())))
                     .join();
             LongStream recorded = reply.stream()

@@ -217,13 +217,7 @@ public final class MetadataBucketService implements BucketService {
 
     @Override
     public CompletionStage<Void> setLifecycle(BucketId bucket, Optional<LifecycleRules> rules) {
-        // When removing rules, skip the command if the bucket has none, because older processes may not support it.
-        return rules.isPresent()
-                ? done(new Command.SetLifecycle(bucket, rules))
-                : lifecycle(bucket)
-                        .thenCompose(found -> found.isPresent()
-                                ? done(new Command.SetLifecycle(bucket, rules))
-                                : CompletableFuture.completedFuture(null));
+        return done(new Command.SetLifecycle(bucket, rules));
     }
 
     @Override

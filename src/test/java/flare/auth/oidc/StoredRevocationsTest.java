@@ -1,10 +1,5 @@
 package flare.auth.oidc;
 
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.AfterEach;
-import java.nio.file.Path;
-import flare.metadata.rows.Replica;
 import static flare.auth.oidc.OidcException.Kind.DENIED;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -17,6 +12,7 @@ import flare.metadata.InMemoryMetadata;
 import flare.metadata.StartupWrites;
 import flare.metadata.UnwritableMetadata;
 import flare.metadata.WorkerCursor;
+import flare.metadata.rows.Replica;
 import flare.model.CanonicalId;
 import flare.model.user.Change;
 import flare.model.user.ExternalIdentity;
@@ -30,6 +26,7 @@ import flare.model.user.UserProfile;
 import flare.telemetry.audit.AuditEntry;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.List;
@@ -38,7 +35,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletionStage;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -118,8 +118,8 @@ class StoredRevocationsTest extends ProviderFixture {
     void aReservedNameReturnsOnlyToTheSamePerson(int level) {
         store(ANNA_NAME, "corp/subject-1", Map.of());
         raiseTo(level);
-        UserInfo other = await(people.logIn(
-                await(providers.verify(mock.token(Map.of("sub", "other", "preferred_username", "anna", "groups", "dev"))))));
+        UserInfo other = await(people.logIn(await(
+                providers.verify(mock.token(Map.of("sub", "other", "preferred_username", "anna", "groups", "dev"))))));
 
         assertThat(other.name().value()).matches("anna-[0-9a-f]{6}@corp");
         assertThat(await(people.logIn(withGroups("dev"))).name()).isEqualTo(ANNA.name());
@@ -236,7 +236,10 @@ class StoredRevocationsTest extends ProviderFixture {
     @Test
     void aRevocationAtLevel12CorrectsARecordFromAClockThatWasFarAhead() {
         createJob();
-        store(JOB_ENDED, "", Map.of("millis", clock.millis() + Duration.ofDays(365).toMillis()));
+        store(
+                JOB_ENDED,
+                "",
+                Map.of("millis", clock.millis() + Duration.ofDays(365).toMillis()));
         raiseTo(12);
         assertFails(assumeJob(newJobToken()), DENIED, "were ended");
 
@@ -349,7 +352,12 @@ class StoredRevocationsTest extends ProviderFixture {
     private Providers.Verified withGroups(String... groups) {
         clock.move(Duration.ofSeconds(1));
         return await(providers.verify(mock.token(Map.of(
-                "preferred_username", "anna", "groups", List.of(groups), "iat", clock.instant().getEpochSecond()))));
+                "preferred_username",
+                "anna",
+                "groups",
+                List.of(groups),
+                "iat",
+                clock.instant().getEpochSecond()))));
     }
 
     private Providers.Verified undatedToken(String subject, Duration lifetime) {
@@ -363,6 +371,9 @@ class StoredRevocationsTest extends ProviderFixture {
 
     private static UserProfile profile(String digit, String name) {
         return new UserProfile(
-                new CanonicalId(digit.repeat(CanonicalId.LENGTH)), new UserName(name), Optional.empty(), Optional.empty());
+                new CanonicalId(digit.repeat(CanonicalId.LENGTH)),
+                new UserName(name),
+                Optional.empty(),
+                Optional.empty());
     }
 }

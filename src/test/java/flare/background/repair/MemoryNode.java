@@ -66,8 +66,7 @@ public final class MemoryNode implements DataNode {
     public int trashEmptied;
     public int trashReleased;
     public long trashBytes;
-    /** If true, the node refuses to reconstruct shards, as an older version does. */
-    public boolean outdated;
+    public boolean refusesToReconstruct;
 
     public int reconstructed;
 
@@ -130,7 +129,7 @@ public final class MemoryNode implements DataNode {
     /** Treats the four bytes of each checksum as the shard's content. See {@link MemoryStripes}. */
     @Override
     public CompletionStage<CopyReceipt> reconstruct(ChunkId shard, ReconstructRequest request) {
-        if (outdated) {
+        if (refusesToReconstruct) {
             return DataNode.super.reconstruct(shard, request);
         }
         return answer("reconstruct", () -> {

@@ -32,7 +32,8 @@ class UserCommandTest {
             "{\"user\":\"anna\",\"id\":\"abc\",\"accessKey\":\"AK\",\"secretKey\":\"the-secret\"}";
     private static final String USER = """
             {"name":"anna","id":"abc","displayName":"Anna","email":null,"enabled":false,"created":"2026-01-02T03:04:05Z",\
-            "keys":[{"accessKey":"AK","enabled":false,"created":"2026-01-02T03:04:05Z"}],"policies":["readwrite"]}""";
+            "keys":[{"accessKey":"AK","enabled":false,"created":"2026-01-02T03:04:05Z"}],"policies":["readwrite"],\
+            "attachedPolicies":[],"groups":[],"trust":[]}""";
 
     private final List<String> requests = new ArrayList<>();
     private final StringWriter out = new StringWriter();
@@ -265,7 +266,7 @@ class UserCommandTest {
         assertThat(run("user", "detach", "anna", "readwrite")).isZero();
         assertThat(err.toString()).isEmpty();
 
-        responses.add(USER.replace("\"policies\"", "\"groups\":[\"ops\"],\"policies\""));
+        responses.add(USER.replace("\"groups\":[]", "\"groups\":[\"ops\"]"));
         responses.add("""
                 {"groups":[{"name":"ops","policies":["photos"]},{"name":"other","policies":["photos"]}]}""");
         assertThat(run("user", "detach", "anna", "photos")).isZero();

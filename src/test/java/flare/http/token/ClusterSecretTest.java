@@ -11,6 +11,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.UUID;
@@ -90,15 +91,17 @@ class ClusterSecretTest {
         }
     }
 
-    /** Older versions use the line's bytes, mark included, and accept nothing else. */
     @Test
-    void aSecretWithAByteOrderMarkSignsAsOlderVersionsExpect() throws Exception {
+    void signsWithoutAByteOrderMarkButAcceptsThePreviousReleasesSignatureWithIt() throws Exception {
         Path file = Files.writeString(directory.resolve("secret"), "\uFEFF" + A + "\r\n");
-        Mac older = Mac.getInstance("HmacSHA256");
-        older.init(new SecretKeySpec(("\uFEFF" + A).getBytes(StandardCharsets.UTF_8), "HmacSHA256"));
+        ClusterSecret secret = new ClusterSecretFile(file).secret();
+        Mac previous = Mac.getInstance("HmacSHA256");
+        previous.init(new SecretKeySpec(("\uFEFF" + A).getBytes(StandardCharsets.UTF_8), "HmacSHA256"));
+        byte[] signature = previous.doFinal("message".getBytes(StandardCharsets.UTF_8));
 
-        assertThat(new ClusterSecretFile(file).secret().sign("message"))
-                .isEqualTo(older.doFinal("message".getBytes(StandardCharsets.UTF_8)));
+        assertThat(secret.sign("message")).isEqualTo(ClusterSecret.of(A).sign("message"));
+        assertThat(secret.isSigned("message", expected -> Arrays.equals(expected, signature)))
+                .isTrue();
     }
 
     private void write(Path file, String text) throws IOException {

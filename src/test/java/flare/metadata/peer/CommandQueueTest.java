@@ -128,8 +128,7 @@ class CommandQueueTest {
     }
 
     private Submit add(Command<?> command, long lastProposalNanos) {
-        Submit submit =
-                new Submit(command, CommandBytes.of(command), lastProposalNanos, new CompletableFuture<>());
+        Submit submit = new Submit(command, CommandBytes.of(command), lastProposalNanos, new CompletableFuture<>());
         queue.add(submit);
         return submit;
     }

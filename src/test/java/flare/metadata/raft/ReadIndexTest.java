@@ -239,16 +239,6 @@ class ReadIndexTest {
     }
 
     @Test
-    void theLeaderAsksTheOthersForAnOlderFollowerThatSendsNoTerm() {
-        Peer leader = group(3);
-        CompletableFuture<Message> response = leader.index.handle(Message.valueOf("read index"));
-        assertThat(response).isNotDone();
-        leader.arrives("b");
-        assertThat(response.join().getContent().asReadOnlyByteBuffer().getLong())
-                .isEqualTo(70);
-    }
-
-    @Test
     void aFollowerOfADeposedLeaderGetsNoReadIndex() {
         Peer leader = group(3);
         leader.leading = Optional.empty();

@@ -1,11 +1,9 @@
 package flare.admin.json.user;
 
-import com.fasterxml.jackson.annotation.JsonInclude;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The body of {@code POST /admin/users/{name}/keys}. Specify both keys, or omit both to have them generated. Newer fields
- * are omitted if they are null, because an older server rejects them.
+ * The body of {@code POST /admin/users/{name}/keys}. Specify both keys, or omit both to have them generated.
  *
  * @param expires a time or a date in ISO 8601, or a lifetime such as {@code 30d}
  * @param limit the JSON of a policy that narrows the key's permissions, or the name of a built-in policy
@@ -13,9 +11,9 @@ import org.jspecify.annotations.Nullable;
 public record NewKey(
         @Nullable String accessKey,
         @Nullable String secretKey,
-        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String name,
-        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String expires,
-        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String limit) {
+        @Nullable String name,
+        @Nullable String expires,
+        @Nullable String limit) {
 
     public NewKey(@Nullable String accessKey, @Nullable String secretKey) {
         this(accessKey, secretKey, null, null, null);

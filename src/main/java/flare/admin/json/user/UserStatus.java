@@ -36,10 +36,9 @@ public record UserStatus(
     public UserStatus {
         keys = List.copyOf(keys);
         policies = List.copyOf(policies);
-        // An older server omits these fields.
-        attachedPolicies = attachedPolicies == null ? List.of() : List.copyOf(attachedPolicies);
-        groups = groups == null ? List.of() : List.copyOf(groups);
-        trust = trust == null ? List.of() : List.copyOf(trust);
+        attachedPolicies = List.copyOf(attachedPolicies);
+        groups = List.copyOf(groups);
+        trust = List.copyOf(trust);
         warnings = warnings == null ? List.of() : List.copyOf(warnings);
     }
 

@@ -48,8 +48,7 @@ final class Reconstructions {
     static final class RefusedException extends RuntimeException {
         RefusedException(PlannedPull plan, DataNodeException cause) {
             super("node " + plan.target() + " refused to reconstruct shard "
-                    + plan.chunk().id() + "; upgrade the node if it runs an older version (" + cause.getMessage()
-                    + ")");
+                    + plan.chunk().id() + ": " + cause.getMessage());
         }
     }
 

@@ -298,13 +298,13 @@ class ShardHealTest {
     }
 
     @Test
-    void reportsAnOlderNodeAndUsesAnotherTarget() {
+    void reportsANodeThatRefusesAndUsesAnotherTarget() {
         start("abcdefg");
         stripes.put("key", CODING, 4, 0, 2, 3, 4, 5, 6);
-        world.node(1).outdated = true;
+        world.node(1).refusesToReconstruct = true;
         world.node(7).up = false;
         World.untilIdle(heal);
-        assertThat(heal.stats().note()).contains("node 1 refused to reconstruct shard", "upgrade the node");
+        assertThat(heal.stats().note()).contains("node 1 refused to reconstruct shard");
 
         world.node(7).up = true;
         repair();
