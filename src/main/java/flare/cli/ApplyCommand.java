@@ -18,7 +18,6 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "apply",
-        mixinStandardHelpOptions = true,
         description = {
             "Create and update the buckets, users, groups and policies that a file declares.",
             "It withdraws the access that the same file granted before and no longer grants.",

@@ -19,7 +19,6 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "bucket",
-        mixinStandardHelpOptions = true,
         description = "List buckets and manage their settings and quotas.",
         subcommands = {BucketSettingCommands.Show.class, BucketSettingCommands.Set.class, ForkCommand.class},
         footerHeading = "%nExamples:%n",
@@ -36,7 +35,7 @@ import picocli.CommandLine.Parameters;
         })
 final class BucketCommand extends CommandGroup {
 
-    @Command(name = "list", mixinStandardHelpOptions = true, description = "List buckets with their usage and quotas.")
+    @Command(name = "list", description = "List buckets with their usage and quotas.")
     void list(
             @Mixin AdminConnection server,
             @Option(
@@ -71,7 +70,6 @@ final class BucketCommand extends CommandGroup {
 
     @Command(
             name = "quota",
-            mixinStandardHelpOptions = true,
             description = {
                 "Set or remove a bucket's quota. A limit that you leave out stays.",
                 "Writes that would exceed the quota are rejected; deletes are always allowed. Noncurrent "

@@ -39,7 +39,6 @@ final class BucketSettingCommands {
 
     @Command(
             name = "show",
-            mixinStandardHelpOptions = true,
             description = {"Show a bucket's settings.", "With SETTING, print that setting's full S3 document."})
     @SuppressWarnings("NullAway.Init") // set by picocli
     static final class Show implements Runnable {
@@ -82,7 +81,6 @@ final class BucketSettingCommands {
 
     @Command(
             name = "set",
-            mixinStandardHelpOptions = true,
             description = {
                 "Change or remove a bucket setting, such as versioning or encryption.",
                 "FILE contains the setting as S3 XML or AWS CLI JSON. Use '-' for standard input."

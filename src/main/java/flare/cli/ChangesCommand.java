@@ -21,7 +21,6 @@ import picocli.CommandLine.Spec;
 
 @Command(
         name = "changes",
-        mixinStandardHelpOptions = true,
         description = {
             "Print a bucket's change feed.",
             "With --json, each line is one change and includes the cursor from which to continue."

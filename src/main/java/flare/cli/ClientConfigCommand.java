@@ -26,7 +26,6 @@ import picocli.CommandLine.Spec;
 
 @Command(
         name = "client-config",
-        mixinStandardHelpOptions = true,
         description = {
             "Print the configuration for an S3 client.",
             "This command does not contact a server. Defaults come from the settings and environment "

@@ -28,7 +28,6 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "cluster",
-        mixinStandardHelpOptions = true,
         description = "Run a local test cluster with one process per node.",
         footerHeading = "%nExamples:%n",
         footer = {
@@ -173,7 +172,6 @@ final class ClusterCommand extends CommandGroup {
 
     @Command(
             name = "up",
-            mixinStandardHelpOptions = true,
             description = "Create or resume the cluster in DIR, and wait until it is ready.")
     int up(
             @Mixin CommonOptions common,
@@ -213,13 +211,12 @@ final class ClusterCommand extends CommandGroup {
 
     @Command(
             name = "status",
-            mixinStandardHelpOptions = true,
             description = "Show the nodes. Exit with status 1 unless all are ready.")
     int status(@Mixin CommonOptions common) {
         return execute(() -> show(common, LocalCluster.in(common.directory)));
     }
 
-    @Command(name = "kill", mixinStandardHelpOptions = true, description = "Kill nodes with SIGKILL.")
+    @Command(name = "kill", description = "Kill nodes with SIGKILL.")
     int kill(
             @Mixin CommonOptions common,
             @Parameters(paramLabel = "NODE", arity = "1..*", description = NODES) List<String> nodes) {
@@ -232,7 +229,6 @@ final class ClusterCommand extends CommandGroup {
 
     @Command(
             name = "start",
-            mixinStandardHelpOptions = true,
             description = "Start stopped nodes and wait until they are ready.")
     int start(
             @Mixin CommonOptions common,
@@ -254,7 +250,6 @@ final class ClusterCommand extends CommandGroup {
 
     @Command(
             name = "forget",
-            mixinStandardHelpOptions = true,
             description = {
                 "Permanently exclude nodes from 'up' and 'status'.",
                 "Use this for nodes that were removed or lost their data. The nodes must be stopped, and "
@@ -282,7 +277,6 @@ final class ClusterCommand extends CommandGroup {
 
     @Command(
             name = "down",
-            mixinStandardHelpOptions = true,
             description = "Stop all nodes gracefully and keep their data.")
     int down(@Mixin CommonOptions common) {
         return execute(() -> {

@@ -13,7 +13,6 @@ import picocli.CommandLine.Option;
 
 @Command(
         name = "doctor",
-        mixinStandardHelpOptions = true,
         description = {
             "Diagnose problems and suggest fixes.",
             "Checks all machines: disk sync speed and free space, the Raft peers, each data node and its clock, "

@@ -16,7 +16,6 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "events",
-        mixinStandardHelpOptions = true,
         description = "Show and control the delivery of bucket notifications.",
         footerHeading = "%nExamples:%n",
         footer = {
@@ -64,7 +63,6 @@ final class EventsCommand extends CommandGroup {
 
     @Command(
             name = "status",
-            mixinStandardHelpOptions = true,
             description = "Show the backlog, lag and errors of each bucket and target.")
     void status(@Mixin AdminConnection server, @Mixin Selection selection) {
         server.get(PATH + selection.toQuery(), EventStatus.class, EventsCommand::print);
@@ -72,7 +70,6 @@ final class EventsCommand extends CommandGroup {
 
     @Command(
             name = "pause",
-            mixinStandardHelpOptions = true,
             description = "Stop sending events. They are kept until the change log is full.")
     void pause(@Mixin AdminConnection server, @Mixin Selection selection) {
         post(server, "/pause" + selection.toQuery());
@@ -80,20 +77,18 @@ final class EventsCommand extends CommandGroup {
 
     @Command(
             name = "resume",
-            mixinStandardHelpOptions = true,
             description = "Resume sending events, starting with the backlog.")
     void resume(@Mixin AdminConnection server, @Mixin Selection selection) {
         post(server, "/resume" + selection.toQuery());
     }
 
-    @Command(name = "acknowledge", mixinStandardHelpOptions = true, description = "Clear the alarm about lost changes.")
+    @Command(name = "acknowledge", description = "Clear the alarm about lost changes.")
     void acknowledge(@Mixin AdminConnection server, @Mixin Selection selection) {
         post(server, "/acknowledge" + selection.toQuery());
     }
 
     @Command(
             name = "skip",
-            mixinStandardHelpOptions = true,
             description = "Discard an event that the target refuses, or the whole backlog.")
     void skip(
             @Mixin AdminConnection server,
@@ -114,7 +109,6 @@ final class EventsCommand extends CommandGroup {
 
     @Command(
             name = "replay",
-            mixinStandardHelpOptions = true,
             description = "Send an ObjectCreated event for each existing object that matches the rules.")
     void replay(
             @Mixin AdminConnection server,

@@ -21,14 +21,15 @@ import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.IVersionProvider;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.ScopeType;
 import picocli.CommandLine.Spec;
 import picocli.CommandLine.UnmatchedArgumentException;
 
 /** The {@code flare} command. Most of its subcommands manage a running server through the admin API. */
 @Command(
         name = "flare",
-        mixinStandardHelpOptions = true,
         versionProvider = FlareCommand.Version.class,
         description = "Flare is an S3-compatible distributed object store.",
         synopsisSubcommandLabel = "COMMAND",
@@ -66,6 +67,13 @@ public final class FlareCommand implements Runnable {
     @Spec
     @SuppressWarnings("NullAway.Init") // set by picocli
     private CommandSpec spec;
+
+    // Every subcommand inherits these two options. The order puts them first in the help of a command that is not sorted.
+    @Option(names = {"-h", "--help"}, usageHelp = true, scope = ScopeType.INHERIT, order = -3, description = "Show this help message and exit.")
+    boolean help;
+
+    @Option(names = {"-V", "--version"}, versionHelp = true, scope = ScopeType.INHERIT, order = -2, description = "Print version information and exit.")
+    boolean version;
 
     private FlareCommand() {}
 

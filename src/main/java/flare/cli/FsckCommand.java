@@ -28,7 +28,6 @@ import picocli.CommandLine.Spec;
 
 @Command(
         name = "fsck",
-        mixinStandardHelpOptions = true,
         description = {
             "Check the metadata for consistency, or compare it with the disks.",
             "The check covers blob references, copies, objects, versions, per-node totals and queues. It "

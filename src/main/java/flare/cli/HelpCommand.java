@@ -14,7 +14,6 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "help",
         helpCommand = true,
-        mixinStandardHelpOptions = true,
         description = "Show the help for a command, such as 'flare help user key add'.")
 @SuppressWarnings("NullAway.Init") // set by picocli
 final class HelpCommand implements Runnable {

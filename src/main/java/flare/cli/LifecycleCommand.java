@@ -11,7 +11,6 @@ import picocli.CommandLine.Mixin;
 
 @Command(
         name = "lifecycle",
-        mixinStandardHelpOptions = true,
         description = "Show, pause or resume lifecycle expiration.",
         footerHeading = "%nExamples:%n",
         footer = {
@@ -25,7 +24,6 @@ final class LifecycleCommand extends CommandGroup {
 
     @Command(
             name = "status",
-            mixinStandardHelpOptions = true,
             description = "Show the pending buckets and the results of the last run.")
     void status(@Mixin AdminConnection server) {
         server.get(PATH, LifecycleReport.class, LifecycleCommand::print);
@@ -33,7 +31,6 @@ final class LifecycleCommand extends CommandGroup {
 
     @Command(
             name = "pause",
-            mixinStandardHelpOptions = true,
             description = "Pause expiration in all buckets. The pause persists across restarts.")
     void pause(@Mixin AdminConnection server) {
         server.post(PATH + "/pause", LifecycleReport.class, LifecycleCommand::print);
@@ -41,7 +38,6 @@ final class LifecycleCommand extends CommandGroup {
 
     @Command(
             name = "resume",
-            mixinStandardHelpOptions = true,
             description = "Resume expiration, including for objects that became due during the pause.")
     void resume(@Mixin AdminConnection server) {
         server.post(PATH + "/resume", LifecycleReport.class, LifecycleCommand::print);

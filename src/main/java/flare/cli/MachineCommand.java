@@ -22,7 +22,6 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "machine",
-        mixinStandardHelpOptions = true,
         description = "List the machines of a cluster, or retire one.",
         footerHeading = "%nExamples:%n",
         footer = {
@@ -37,7 +36,6 @@ final class MachineCommand extends CommandGroup {
 
     @Command(
             name = "list",
-            mixinStandardHelpOptions = true,
             description = "List the machines with their disks and votes.")
     void list(@Mixin AdminConnection server) {
         List<MachineStatus> machines = summarize(
@@ -58,7 +56,6 @@ final class MachineCommand extends CommandGroup {
 
     @Command(
             name = "retire",
-            mixinStandardHelpOptions = true,
             description = {
                 "Move all data and votes off a machine, and remove it from the cluster.",
                 "Run this on another machine. The command says when to stop the retired server, and continues if you run it again."

@@ -36,7 +36,6 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "metadata",
-        mixinStandardHelpOptions = true,
         description = "Back up and restore the metadata (not the object data).",
         subcommands = {MetadataImportCommand.class, RecoverCommand.class, SetAsideCommand.class},
         footerHeading = "%nExamples:%n",
@@ -91,7 +90,6 @@ final class MetadataCommand extends CommandGroup {
 
     @Command(
             name = "export",
-            mixinStandardHelpOptions = true,
             description = {
                 "Write a verified backup of the metadata while the cluster is online.",
                 "The backup includes all writes acknowledged before it started. FILE must not exist yet. It"
@@ -133,7 +131,6 @@ final class MetadataCommand extends CommandGroup {
 
     @Command(
             name = "reset-time",
-            mixinStandardHelpOptions = true,
             description = {
                 "Reset the metadata time, which is used to date new objects, if an incorrect server clock "
                         + "has moved it into the future.",
@@ -154,7 +151,6 @@ final class MetadataCommand extends CommandGroup {
 
     @Command(
             name = "confirm-time",
-            mixinStandardHelpOptions = true,
             description = {
                 "Count past downtime toward lifecycle rules, object locks and history.",
                 "Without this command, they count only the time in which the store was running."
@@ -198,7 +194,6 @@ final class MetadataCommand extends CommandGroup {
 
     @Command(
             name = "verify",
-            mixinStandardHelpOptions = true,
             description = "Verify a backup and show its summary, without contacting a server.")
     void verify(
             @Option(names = "--json", description = "Print the output as JSON.") boolean json,

@@ -26,7 +26,6 @@ import picocli.CommandLine.Spec;
 
 @Command(
         name = "import",
-        mixinStandardHelpOptions = true,
         description = {
             "Restore the metadata from a backup after all Raft peers were lost.",
             "Creates the metadata directory for the first peer of a new Raft group, without contacting "

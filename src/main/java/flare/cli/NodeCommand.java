@@ -22,7 +22,6 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "node",
         aliases = "nodes",
-        mixinStandardHelpOptions = true,
         description = "List, add, drain and remove data nodes.",
         footerHeading = "%nExamples:%n",
         footer = {
@@ -43,14 +42,13 @@ final class NodeCommand extends CommandGroup {
 
     private static final int MAX_ID = 999_999_999;
 
-    @Command(name = "list", mixinStandardHelpOptions = true, description = "List the data nodes.")
+    @Command(name = "list", description = "List the data nodes.")
     void list(@Mixin AdminConnection server) {
         server.get("/admin/nodes", NodeStatus[].class, (nodes, out) -> Text.nodes(out, Arrays.asList(nodes)));
     }
 
     @Command(
             name = "add",
-            mixinStandardHelpOptions = true,
             description = "Add a running data node to the cluster and rebalance data onto it.")
     void add(
             @Mixin AdminConnection server,
@@ -79,7 +77,6 @@ final class NodeCommand extends CommandGroup {
 
     @Command(
             name = "set",
-            mixinStandardHelpOptions = true,
             description = "Change a node's zone or weight and rebalance accordingly.")
     void set(
             @Mixin AdminConnection server,
@@ -108,7 +105,6 @@ final class NodeCommand extends CommandGroup {
 
     @Command(
             name = "drain",
-            mixinStandardHelpOptions = true,
             description = "Move all copies off a node. The node still serves reads but receives no new copies.")
     void drain(
             @Mixin AdminConnection server,
@@ -151,14 +147,13 @@ final class NodeCommand extends CommandGroup {
         return node;
     }
 
-    @Command(name = "undrain", mixinStandardHelpOptions = true, description = "Make a node accept new copies again.")
+    @Command(name = "undrain", description = "Make a node accept new copies again.")
     void undrain(@Mixin AdminConnection server, @Parameters(paramLabel = "ID", description = NUMBER) int id) {
         setState(server, id, NodeState.ACTIVE, false);
     }
 
     @Command(
             name = "lost",
-            mixinStandardHelpOptions = true,
             description = "Mark a node as lost and recreate its copies from the other nodes. Fails if the node's "
                     + "copies are still readable, or if more than a third of the nodes would be lost.")
     void lost(
@@ -175,7 +170,6 @@ final class NodeCommand extends CommandGroup {
 
     @Command(
             name = "remove",
-            mixinStandardHelpOptions = true,
             description = "Remove a node permanently. Fails while it has copies, including copies that await deletion.")
     void remove(@Mixin AdminConnection server, @Parameters(paramLabel = "ID", description = NUMBER) int id) {
         setState(server, id, NodeState.REMOVED, false);

@@ -24,7 +24,6 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "object",
         aliases = "objects",
-        mixinStandardHelpOptions = true,
         description = "Show where an object's data is stored.",
         footerHeading = "%nExamples:%n",
         footer = {
@@ -47,7 +46,6 @@ final class ObjectCommand extends CommandGroup {
 
     @Command(
             name = "locate",
-            mixinStandardHelpOptions = true,
             description = {
                 "List an object's chunks and the node, zone and state of each copy.",
                 "A copy's state is located (stored), pending (being created) or freed (awaiting deletion).",

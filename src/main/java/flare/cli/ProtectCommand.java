@@ -15,7 +15,6 @@ import picocli.CommandLine.Spec;
 
 @Command(
         name = "protect",
-        mixinStandardHelpOptions = true,
         description = {
             "Wait until the stored data is protected by the added disks or machines.",
             "Flare raises the redundancy by itself to what a new store would have. This command changes nothing, and"

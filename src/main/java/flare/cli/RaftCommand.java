@@ -18,7 +18,6 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "raft",
-        mixinStandardHelpOptions = true,
         description = "Manage the Raft peers that store the metadata.",
         footerHeading = "%nExamples:%n",
         footer = {
@@ -39,14 +38,13 @@ final class RaftCommand extends CommandGroup {
             "Removing a peer stops its process, including any data nodes that the process runs. To keep "
                     + "using these data nodes, restart the process with flare.roles = [data].";
 
-    @Command(name = "status", mixinStandardHelpOptions = true, description = "Show the current state of each peer.")
+    @Command(name = "status", description = "Show the current state of each peer.")
     void status(@Mixin AdminConnection server) {
         server.get("/admin/raft", RaftPeerStatus[].class, RaftCommand::print);
     }
 
     @Command(
             name = "add",
-            mixinStandardHelpOptions = true,
             description = "Promote listeners to voters. A listener is an API node that was started with "
                     + "flare.raft.join = true. It must have caught up with the Raft log.")
     void add(
@@ -68,7 +66,6 @@ final class RaftCommand extends CommandGroup {
 
     @Command(
             name = "remove",
-            mixinStandardHelpOptions = true,
             description = {
                 "Remove peers permanently, transferring leadership first if necessary.",
                 STOPS,
@@ -82,7 +79,7 @@ final class RaftCommand extends CommandGroup {
         post(server, "remove", query(peers, even));
     }
 
-    @Command(name = "transfer", mixinStandardHelpOptions = true, description = "Transfer leadership to another voter.")
+    @Command(name = "transfer", description = "Transfer leadership to another voter.")
     void transfer(
             @Mixin AdminConnection server,
             @Parameters(

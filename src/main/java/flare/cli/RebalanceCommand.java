@@ -16,7 +16,6 @@ import picocli.CommandLine.Option;
 
 @Command(
         name = "rebalance",
-        mixinStandardHelpOptions = true,
         description = {
             "Show, start or cancel rebalancing of data across nodes.",
             "Rebalancing starts automatically when a node is added or removed, or when its zone or weight changes."
@@ -33,13 +32,12 @@ final class RebalanceCommand extends CommandGroup {
 
     @Command(
             name = "status",
-            mixinStandardHelpOptions = true,
             description = "Show each node's data and its target share.")
     void status(@Mixin AdminConnection server) {
         server.get(PATH, RebalanceReport.class, RebalanceCommand::print);
     }
 
-    @Command(name = "start", mixinStandardHelpOptions = true, description = "Start or resume rebalancing.")
+    @Command(name = "start", description = "Start or resume rebalancing.")
     int start(
             @Mixin AdminConnection server,
             @Option(
@@ -58,7 +56,6 @@ final class RebalanceCommand extends CommandGroup {
 
     @Command(
             name = "cancel",
-            mixinStandardHelpOptions = true,
             description = "Stop rebalancing until it is started again, even if nodes change.")
     void cancel(@Mixin AdminConnection server) {
         server.post(PATH + "/cancel", RebalanceReport.class, RebalanceCommand::print);

@@ -11,7 +11,6 @@ import picocli.CommandLine.Mixin;
 
 @Command(
         name = "reclaim",
-        mixinStandardHelpOptions = true,
         description = "Free the space of deleted objects and orphans now.",
         footerHeading = "%nExamples:%n",
         footer = {

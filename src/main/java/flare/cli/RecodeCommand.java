@@ -15,7 +15,6 @@ import picocli.CommandLine.Option;
 
 @Command(
         name = "recode",
-        mixinStandardHelpOptions = true,
         description = {
             "Rewrite stored objects in the current coding scheme, or as copies if coding is off.",
             "Objects stay readable and do not change. The old data is kept until a newer metadata backup exists."
@@ -30,14 +29,13 @@ final class RecodeCommand extends CommandGroup {
 
     private static final String PATH = "/admin/recode";
 
-    @Command(name = "status", mixinStandardHelpOptions = true, description = "Show the progress of the latest recode.")
+    @Command(name = "status", description = "Show the progress of the latest recode.")
     void status(@Mixin AdminConnection server) {
         server.get(PATH, RecodeStatus.class, RecodeCommand::print);
     }
 
     @Command(
             name = "start",
-            mixinStandardHelpOptions = true,
             description = {
                 "Start recoding.",
                 "Flare backs up the metadata afterward, and then frees the old data. If you make your own backups, export a new one."
@@ -65,7 +63,6 @@ final class RecodeCommand extends CommandGroup {
 
     @Command(
             name = "cancel",
-            mixinStandardHelpOptions = true,
             description = "Stop recoding. Objects that were already recoded stay that way.")
     void cancel(@Mixin AdminConnection server) {
         server.post(PATH + "/cancel", RecodeStatus.class, RecodeCommand::print);

@@ -25,7 +25,6 @@ import picocli.CommandLine.Spec;
 
 @Command(
         name = "recover",
-        mixinStandardHelpOptions = true,
         description = {
             "Recover the metadata of a stopped server with several disks that has lost the majority of its voters.",
             "Continues from the most advanced surviving peer, which may lack the last writes. The old peers' directories"

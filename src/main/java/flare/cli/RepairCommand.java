@@ -11,7 +11,6 @@ import picocli.CommandLine.Option;
 
 @Command(
         name = "repair",
-        mixinStandardHelpOptions = true,
         description = "Show, pause or resume the healing of missing copies.",
         footerHeading = "%nExamples:%n",
         footer = {
@@ -26,7 +25,6 @@ final class RepairCommand extends CommandGroup {
 
     @Command(
             name = "status",
-            mixinStandardHelpOptions = true,
             description = "Show the remaining work and the progress of each worker.")
     void status(@Mixin AdminConnection server) {
         server.get(PATH, RepairStatus.class, RepairCommand::print);
@@ -34,14 +32,13 @@ final class RepairCommand extends CommandGroup {
 
     @Command(
             name = "pause",
-            mixinStandardHelpOptions = true,
             description = "Pause healing and rebalancing. Copies in flight finish, but lost copies are not "
                     + "replaced. The pause persists across restarts.")
     void pause(@Mixin AdminConnection server) {
         server.post(PATH + "/pause", RepairStatus.class, RepairCommand::print);
     }
 
-    @Command(name = "resume", mixinStandardHelpOptions = true, description = "Resume healing and rebalancing.")
+    @Command(name = "resume", description = "Resume healing and rebalancing.")
     void resume(
             @Mixin AdminConnection server,
             @Option(

@@ -15,7 +15,6 @@ import picocli.CommandLine.Option;
 
 @Command(
         name = "scrub",
-        mixinStandardHelpOptions = true,
         description = "Manage scrubbing, which verifies every copy of every chunk.",
         footerHeading = "%nExamples:%n",
         footer = {
@@ -31,7 +30,6 @@ final class ScrubCommand extends CommandGroup {
 
     @Command(
             name = "status",
-            mixinStandardHelpOptions = true,
             description = "Show the progress, which may be a few seconds old. Exit with status 1 if a chunk has "
                     + "no good copy.")
     int status(@Mixin AdminConnection server) {
@@ -40,7 +38,6 @@ final class ScrubCommand extends CommandGroup {
 
     @Command(
             name = "start",
-            mixinStandardHelpOptions = true,
             description = "Start a new pass now, even if a pass is running or scrubbing is paused.")
     int start(
             @Mixin AdminConnection server,
@@ -70,13 +67,12 @@ final class ScrubCommand extends CommandGroup {
 
     @Command(
             name = "pause",
-            mixinStandardHelpOptions = true,
             description = "Pause scrubbing until 'resume' or 'start'.")
     void pause(@Mixin AdminConnection server) {
         post(server, "pause");
     }
 
-    @Command(name = "resume", mixinStandardHelpOptions = true, description = "Resume scrubbing where it was paused.")
+    @Command(name = "resume", description = "Resume scrubbing where it was paused.")
     void resume(@Mixin AdminConnection server) {
         post(server, "resume");
     }

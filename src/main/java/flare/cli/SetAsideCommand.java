@@ -18,7 +18,6 @@ import picocli.CommandLine.Spec;
 
 @Command(
         name = "set-aside",
-        mixinStandardHelpOptions = true,
         description = {
             "Rename the metadata of a stopped machine, so that it joins the metadata that was restored on another one.",
             "Nothing is deleted. Without --confirm, only shows the directories."

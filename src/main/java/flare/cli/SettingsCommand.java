@@ -16,7 +16,6 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "settings",
-        mixinStandardHelpOptions = true,
         description = {
             "Show or change cluster-wide settings.",
             "The values in configuration files apply only when the cluster is created."
@@ -33,14 +32,13 @@ final class SettingsCommand extends CommandGroup {
 
     private static final String PATH = "/admin/settings";
 
-    @Command(name = "show", mixinStandardHelpOptions = true, description = "Show the cluster-wide settings.")
+    @Command(name = "show", description = "Show the cluster-wide settings.")
     void show(@Mixin AdminConnection server) {
         server.get(PATH, Status.Cluster.class, SettingsCommand::print);
     }
 
     @Command(
             name = "set",
-            mixinStandardHelpOptions = true,
             description = "Change cluster-wide settings. Existing data is adjusted in the background, but it is not "
                     + "converted to another coding scheme; see 'flare status'.")
     void set(

@@ -13,7 +13,6 @@ import picocli.CommandLine.Option;
 
 @Command(
         name = "space",
-        mixinStandardHelpOptions = true,
         description = {
             "Show disk usage by bucket and node, and the available space.",
             "Also explains why the space of deleted objects has not been freed yet. Bucket sizes include "

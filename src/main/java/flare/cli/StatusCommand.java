@@ -17,7 +17,6 @@ import picocli.CommandLine.Option;
 
 @Command(
         name = "status",
-        mixinStandardHelpOptions = true,
         description = {
             "Show the cluster, its data nodes and its background work.",
             "The first line is the verdict on the whole cluster, as in 'flare doctor'. Exits with status 1 if it "

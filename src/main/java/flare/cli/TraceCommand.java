@@ -39,7 +39,6 @@ import picocli.CommandLine.TypeConversionException;
 
 @Command(
         name = "trace",
-        mixinStandardHelpOptions = true,
         description = {
             "Show the S3 requests of all machines as they finish.",
             "A denied request shows the action and the statement that denied it. A slow request shows where its time went."

@@ -19,7 +19,6 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "uploads",
-        mixinStandardHelpOptions = true,
         description = "List and abort incomplete multipart uploads.",
         footerHeading = "%nExamples:%n",
         footer = {
@@ -35,7 +34,7 @@ final class UploadsCommand extends CommandGroup {
     private static final String BUCKET = "Only uploads in this bucket.";
     private static final String OLDER = "Only uploads older than this, such as 90s, 30m, 12h or 7d.";
 
-    @Command(name = "list", mixinStandardHelpOptions = true, description = "List incomplete uploads.")
+    @Command(name = "list", description = "List incomplete uploads.")
     void list(
             @Mixin AdminConnection server,
             @Option(names = "--bucket", paramLabel = "NAME", description = BUCKET) @Nullable String bucket,
@@ -75,7 +74,6 @@ final class UploadsCommand extends CommandGroup {
 
     @Command(
             name = "abort",
-            mixinStandardHelpOptions = true,
             description = "Abort one upload or all uploads older than AGE, and delete their parts.")
     void abort(
             @Mixin AdminConnection server,

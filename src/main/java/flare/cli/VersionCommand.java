@@ -6,7 +6,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
-@Command(name = "version", mixinStandardHelpOptions = true, description = "Print the version of Flare.")
+@Command(name = "version", description = "Print the version of Flare.")
 @SuppressWarnings("NullAway.Init") // set by picocli
 final class VersionCommand implements Runnable {
 

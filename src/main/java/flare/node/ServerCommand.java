@@ -34,7 +34,6 @@ import picocli.CommandLine.Spec;
 /** Runs a server until it receives a signal to stop. */
 @Command(
         name = "server",
-        mixinStandardHelpOptions = true,
         description = "Start a server. By default it runs an API node and three data nodes on 127.0.0.1.",
         footerHeading = "%nExamples:%n",
         footer = {

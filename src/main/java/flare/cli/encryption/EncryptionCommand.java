@@ -16,7 +16,6 @@ import picocli.CommandLine.Option;
 @Command(
         name = "encryption",
         subcommands = {NamedKeyCommand.class, ExportKeyCommand.class},
-        mixinStandardHelpOptions = true,
         description = "Manage the keys for encryption at rest.",
         footerHeading = "%nExamples:%n",
         footer = {
@@ -30,7 +29,6 @@ public final class EncryptionCommand extends CommandGroup {
 
     @Command(
             name = "status",
-            mixinStandardHelpOptions = true,
             description = "Show the master keys. Exit with status 1 if a key is missing from the server's key file.")
     int status(@Mixin AdminConnection server) {
         EncryptionStatus status =
@@ -40,7 +38,6 @@ public final class EncryptionCommand extends CommandGroup {
 
     @Command(
             name = "rotate-key",
-            mixinStandardHelpOptions = true,
             description = {
                 "Create a new master key for new objects.",
                 "Existing objects keep their master key and remain readable. No data is rewritten."
@@ -70,7 +67,6 @@ public final class EncryptionCommand extends CommandGroup {
 
     @Command(
             name = "restore-key",
-            mixinStandardHelpOptions = true,
             description = {
                 "Write the keys in the server's memory back to its key file.",
                 "Use this after the file was deleted or replaced. Keys that are in the file are kept. If "

@@ -23,7 +23,6 @@ import picocli.CommandLine.Spec;
 /** Reads the disks instead of asking the server, so that the admin token never gives access to the key. */
 @Command(
         name = "export-key",
-        mixinStandardHelpOptions = true,
         description = {
             "Write the encryption key to a file, as a backup.",
             "Run it on the server's machine, as the server's user. The server may be running or stopped."

@@ -14,7 +14,6 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "key",
-        mixinStandardHelpOptions = true,
         description = "Manage the named keys for SSE-KMS.",
         footerHeading = "%nExamples:%n",
         footer = {
@@ -25,14 +24,13 @@ public final class NamedKeyCommand extends CommandGroup {
 
     private static final String NAME = "The name of the key.";
 
-    @Command(name = "list", mixinStandardHelpOptions = true, description = "List the named keys.")
+    @Command(name = "list", description = "List the named keys.")
     void list(@Mixin AdminConnection server) {
         server.get(KeyAdministration.KEYS, NamedKeyList.class, NamedKeyCommand::print);
     }
 
     @Command(
             name = "create",
-            mixinStandardHelpOptions = true,
             description = "Create a named key. Keys cannot be deleted.")
     void create(@Mixin AdminConnection server, @Parameters(paramLabel = "NAME", description = NAME) String name) {
         change(server, name, NamedKey.Action.CREATE, "Created");
@@ -40,7 +38,6 @@ public final class NamedKeyCommand extends CommandGroup {
 
     @Command(
             name = "rotate",
-            mixinStandardHelpOptions = true,
             description = "Use a new version of a key for new objects. Existing objects stay readable.")
     void rotate(@Mixin AdminConnection server, @Parameters(paramLabel = "NAME", description = NAME) String name) {
         change(server, name, NamedKey.Action.ROTATE, "Rotated");
@@ -48,13 +45,12 @@ public final class NamedKeyCommand extends CommandGroup {
 
     @Command(
             name = "disable",
-            mixinStandardHelpOptions = true,
             description = "Reject all downloads, uploads and copies that use a key.")
     void disable(@Mixin AdminConnection server, @Parameters(paramLabel = "NAME", description = NAME) String name) {
         change(server, name, NamedKey.Action.DISABLE, "Disabled");
     }
 
-    @Command(name = "enable", mixinStandardHelpOptions = true, description = "Allow the use of a disabled key again.")
+    @Command(name = "enable", description = "Allow the use of a disabled key again.")
     void enable(@Mixin AdminConnection server, @Parameters(paramLabel = "NAME", description = NAME) String name) {
         change(server, name, NamedKey.Action.ENABLE, "Enabled");
     }

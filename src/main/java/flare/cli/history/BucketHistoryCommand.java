@@ -23,7 +23,6 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "history",
-        mixinStandardHelpOptions = true,
         description = {
             "Keep deleted objects, and restore a bucket to an earlier moment.",
             "History works with or without versioning. Applications cannot see or shorten it."
@@ -39,7 +38,6 @@ import picocli.CommandLine.Parameters;
 public final class BucketHistoryCommand extends CommandGroup {
     @Command(
             name = "enable",
-            mixinStandardHelpOptions = true,
             description = "Turn on a bucket's history, or change its period or limit.")
     void enable(
             @Mixin BucketOptions bucket,
@@ -66,7 +64,6 @@ public final class BucketHistoryCommand extends CommandGroup {
 
     @Command(
             name = "disable",
-            mixinStandardHelpOptions = true,
             description = "Turn off a bucket's history, and delete it.")
     void disable(
             @Mixin BucketOptions bucket,
@@ -80,7 +77,6 @@ public final class BucketHistoryCommand extends CommandGroup {
 
     @Command(
             name = "default",
-            mixinStandardHelpOptions = true,
             description = "Set the period for buckets that are created from now on.")
     void setDefault(
             @Mixin AdminConnection server,
@@ -92,7 +88,6 @@ public final class BucketHistoryCommand extends CommandGroup {
 
     @Command(
             name = "status",
-            mixinStandardHelpOptions = true,
             description = "Show the buckets that have a history, including deleted ones, and its size.")
     void status(
             @Mixin AdminConnection server,
@@ -103,7 +98,6 @@ public final class BucketHistoryCommand extends CommandGroup {
 
     @Command(
             name = "list",
-            mixinStandardHelpOptions = true,
             description = {
                 "List a bucket's changes, newest first.",
                 "Similar changes in quick succession share a line, which shows when they began."
@@ -137,7 +131,6 @@ public final class BucketHistoryCommand extends CommandGroup {
 
     @Command(
             name = "restore",
-            mixinStandardHelpOptions = true,
             description = {
                 "Return a bucket, a prefix or a key to an earlier moment.",
                 "Also recovers a deleted bucket. Stop the applications that write to the bucket first. A restore can be undone."
@@ -182,7 +175,6 @@ public final class BucketHistoryCommand extends CommandGroup {
 
     @Command(
             name = "purge",
-            mixinStandardHelpOptions = true,
             description = {
                 "Permanently erase keys or old changes from the history.",
                 "Also applies to deleted buckets with this name. Existing objects and versions remain, so delete them first."
@@ -214,7 +206,6 @@ public final class BucketHistoryCommand extends CommandGroup {
 
     @Command(
             name = "jobs",
-            mixinStandardHelpOptions = true,
             description = "List a bucket's recent restores, forks and purges.")
     void jobs(@Mixin BucketOptions bucket) {
         bucket.call("/jobs").print("GET", JobList.class, HistoryText::printJobs);
@@ -222,7 +213,6 @@ public final class BucketHistoryCommand extends CommandGroup {
 
     @Command(
             name = "cancel",
-            mixinStandardHelpOptions = true,
             description = {
                 "Stop a bucket's restore, fork or purge.",
                 "Keys that were already restored remain. An incomplete fork is removed."

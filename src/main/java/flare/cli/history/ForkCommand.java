@@ -8,7 +8,6 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "fork",
-        mixinStandardHelpOptions = true,
         description = {
             "Create an independent copy of a bucket without copying its data.",
             "The fork has the current objects, or with history those of an earlier moment. It is private and unversioned."

@@ -36,7 +36,6 @@ import picocli.CommandLine.Spec;
 
 @Command(
         name = "import",
-        mixinStandardHelpOptions = true,
         description = {
             "Copy buckets, versions and users from MinIO or another S3 store.",
             "The command only reads from the source. You can interrupt and repeat it, and each run copies only what"

@@ -16,7 +16,6 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "replication",
-        mixinStandardHelpOptions = true,
         description = "Replicate buckets to another site.",
         footerHeading = "%nExamples:%n",
         footer = {
@@ -105,7 +104,6 @@ public final class ReplicationCommand extends CommandGroup {
 
     @Command(
             name = "add",
-            mixinStandardHelpOptions = true,
             description = {
                 "Check a destination, and start to replicate a bucket to it.",
                 "Replaces a rule that has the same destination and prefix."
@@ -131,7 +129,6 @@ public final class ReplicationCommand extends CommandGroup {
 
     @Command(
             name = "remove",
-            mixinStandardHelpOptions = true,
             description = "Stop replicating a bucket. The destination keeps its objects.")
     void remove(
             @Mixin AdminConnection server,
@@ -145,7 +142,6 @@ public final class ReplicationCommand extends CommandGroup {
 
     @Command(
             name = "status",
-            mixinStandardHelpOptions = true,
             description = "Show the lag, backlog and failures. Exit with status 1 if there is an alarm.")
     int status(@Mixin AdminConnection server, @Mixin AnyBucket selected) {
         ReplicationReport report = server.get(
@@ -157,7 +153,6 @@ public final class ReplicationCommand extends CommandGroup {
 
     @Command(
             name = "wait",
-            mixinStandardHelpOptions = true,
             description = {
                 "Wait until all earlier changes have been replicated.",
                 "Exits with status 1 if versions have failed, replicas are missing, the destination is unavailable,"
@@ -207,7 +202,6 @@ public final class ReplicationCommand extends CommandGroup {
 
     @Command(
             name = "verify",
-            mixinStandardHelpOptions = true,
             description = {
                 "Compare buckets with their destinations.",
                 "Leaves out versions that are waiting to be sent. Exits with status 1 if anything differs,"
@@ -225,7 +219,6 @@ public final class ReplicationCommand extends CommandGroup {
 
     @Command(
             name = "resync",
-            mixinStandardHelpOptions = true,
             description = {
                 "Send the versions that the destination lacks, and retry failed ones.",
                 "Never removes a version at the destination."
@@ -252,13 +245,12 @@ public final class ReplicationCommand extends CommandGroup {
 
     @Command(
             name = "pause",
-            mixinStandardHelpOptions = true,
             description = "Stop sending for now. Changes wait in the change log.")
     void pause(@Mixin AdminConnection server, @Mixin OneBucket selected) {
         change(server, selected.path("/pause"), "Paused the replication of %s.");
     }
 
-    @Command(name = "resume", mixinStandardHelpOptions = true, description = "Continue a paused replication.")
+    @Command(name = "resume", description = "Continue a paused replication.")
     void resume(@Mixin AdminConnection server, @Mixin OneBucket selected) {
         change(server, selected.path("/resume"), "Resumed the replication of %s.");
     }

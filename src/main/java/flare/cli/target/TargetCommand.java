@@ -26,7 +26,6 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "target",
         aliases = "targets",
-        mixinStandardHelpOptions = true,
         description = {
             "Manage the targets of notifications and replication.",
             "A bucket can send events or objects only to a target that allows it."
@@ -47,7 +46,6 @@ public final class TargetCommand extends CommandGroup {
 
     @Command(
             name = "add",
-            mixinStandardHelpOptions = true,
             abbreviateSynopsis = true,
             sortOptions = false,
             modelTransformer = TargetFlags.class,
@@ -76,7 +74,6 @@ public final class TargetCommand extends CommandGroup {
 
     @Command(
             name = "update",
-            mixinStandardHelpOptions = true,
             abbreviateSynopsis = true,
             sortOptions = false,
             modelTransformer = TargetFlags.class,
@@ -100,7 +97,7 @@ public final class TargetCommand extends CommandGroup {
         server.request("PATCH", path(arguments.name()), Body.json(change), TargetStatus.class, TargetCommand::print);
     }
 
-    @Command(name = "list", mixinStandardHelpOptions = true, description = "List the targets.")
+    @Command(name = "list", description = "List the targets.")
     void list(@Mixin AdminConnection server) {
         server.get(TARGETS, TargetList.class, (list, out) -> {
             if (list.targets().isEmpty()) {
@@ -121,14 +118,13 @@ public final class TargetCommand extends CommandGroup {
         });
     }
 
-    @Command(name = "show", mixinStandardHelpOptions = true, description = "Show a target's options and ARNs.")
+    @Command(name = "show", description = "Show a target's options and ARNs.")
     void show(@Mixin AdminConnection server, @Parameters(paramLabel = "NAME", description = NAME) String name) {
         server.get(path(name), TargetStatus.class, TargetCommand::print);
     }
 
     @Command(
             name = "test",
-            mixinStandardHelpOptions = true,
             description = "Send a test event, or check the remote buckets of a replication target.")
     int test(@Mixin AdminConnection server, @Parameters(paramLabel = "NAME", description = NAME) String name) {
         TargetTestResult result = server.post(
@@ -139,7 +135,7 @@ public final class TargetCommand extends CommandGroup {
         return result.ok() ? 0 : ExitCode.FAILURE;
     }
 
-    @Command(name = "remove", mixinStandardHelpOptions = true, description = "Remove a target that no bucket uses.")
+    @Command(name = "remove", description = "Remove a target that no bucket uses.")
     void remove(@Mixin AdminConnection server, @Parameters(paramLabel = "NAME", description = NAME) String name) {
         server.request(
                 "DELETE",

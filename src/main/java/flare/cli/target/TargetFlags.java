@@ -1,9 +1,9 @@
 package flare.cli.target;
 
-import com.rabbitmq.client.AMQP;
+
 import flare.model.target.TargetKind;
 import flare.sync.targets.TargetOption;
-import java.net.URL;
+
 import java.util.EnumSet;
 import java.util.List;
 import picocli.CommandLine.IModelTransformer;

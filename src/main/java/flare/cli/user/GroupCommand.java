@@ -17,7 +17,6 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "group",
         aliases = "groups",
-        mixinStandardHelpOptions = true,
         description = {
             "Manage groups of users.",
             "The policies of a group apply to all of its members. Every change takes effect immediately."
@@ -34,7 +33,7 @@ public final class GroupCommand extends CommandGroup {
     static final String GROUPS = "/admin/groups";
     private static final String NAME = "Group name.";
 
-    @Command(name = "add", mixinStandardHelpOptions = true, description = "Create a group, unless it exists.")
+    @Command(name = "add", description = "Create a group, unless it exists.")
     void add(
             @Mixin AdminConnection server,
             @Parameters(paramLabel = "GROUP", description = NAME) String name,
@@ -53,7 +52,7 @@ public final class GroupCommand extends CommandGroup {
         change(server, "PUT", path(name) + "/policies/", policies);
     }
 
-    @Command(name = "list", mixinStandardHelpOptions = true, description = "List the groups.")
+    @Command(name = "list", description = "List the groups.")
     void list(@Mixin AdminConnection server) {
         server.get(GROUPS, GroupList.class, (list, out) -> {
             if (list.groups().isEmpty()) {
@@ -69,14 +68,13 @@ public final class GroupCommand extends CommandGroup {
         });
     }
 
-    @Command(name = "show", mixinStandardHelpOptions = true, description = "Show a group's policies and members.")
+    @Command(name = "show", description = "Show a group's policies and members.")
     void show(@Mixin AdminConnection server, @Parameters(paramLabel = "GROUP", description = NAME) String name) {
         server.get(path(name), GroupStatus.class, GroupCommand::print);
     }
 
     @Command(
             name = "remove",
-            mixinStandardHelpOptions = true,
             description = "Remove a group. Remove its members first.")
     void remove(@Mixin AdminConnection server, @Parameters(paramLabel = "GROUP", description = NAME) String name) {
         server.request(
@@ -87,7 +85,7 @@ public final class GroupCommand extends CommandGroup {
                 (group, out) -> out.println("Removed group " + group.name()));
     }
 
-    @Command(name = "add-member", mixinStandardHelpOptions = true, description = "Add users to a group.")
+    @Command(name = "add-member", description = "Add users to a group.")
     void addMember(
             @Mixin AdminConnection server,
             @Parameters(index = "0", paramLabel = "GROUP", description = NAME) String name,
@@ -97,7 +95,7 @@ public final class GroupCommand extends CommandGroup {
         change(server, "PUT", path(name) + "/members/", users);
     }
 
-    @Command(name = "remove-member", mixinStandardHelpOptions = true, description = "Remove users from a group.")
+    @Command(name = "remove-member", description = "Remove users from a group.")
     void removeMember(
             @Mixin AdminConnection server,
             @Parameters(index = "0", paramLabel = "GROUP", description = NAME) String name,
@@ -110,7 +108,6 @@ public final class GroupCommand extends CommandGroup {
 
     @Command(
             name = "attach",
-            mixinStandardHelpOptions = true,
             description = "Attach named or built-in policies to a group.")
     void attach(
             @Mixin AdminConnection server,
@@ -121,7 +118,7 @@ public final class GroupCommand extends CommandGroup {
         change(server, "PUT", path(name) + "/policies/", policies);
     }
 
-    @Command(name = "detach", mixinStandardHelpOptions = true, description = "Detach policies from a group.")
+    @Command(name = "detach", description = "Detach policies from a group.")
     void detach(
             @Mixin AdminConnection server,
             @Parameters(index = "0", paramLabel = "GROUP", description = NAME) String name,

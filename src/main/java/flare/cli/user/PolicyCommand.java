@@ -19,7 +19,6 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "policy",
         aliases = "policies",
-        mixinStandardHelpOptions = true,
         description = {
             "Manage named policies, which users and groups share.",
             "A change of a named policy applies at once to everyone who has it."
@@ -39,7 +38,6 @@ public final class PolicyCommand extends CommandGroup {
 
     @Command(
             name = "put",
-            mixinStandardHelpOptions = true,
             description = "Create or replace a policy. It takes effect immediately.")
     void put(
             @Mixin AdminConnection server,
@@ -58,7 +56,6 @@ public final class PolicyCommand extends CommandGroup {
 
     @Command(
             name = "list",
-            mixinStandardHelpOptions = true,
             description =
                     "List the built-in and named policies, or the users and groups to which one policy is attached.")
     void list(
@@ -84,7 +81,6 @@ public final class PolicyCommand extends CommandGroup {
 
     @Command(
             name = "show",
-            mixinStandardHelpOptions = true,
             description = "Print a policy's document. With --json, also print its users, groups and times.")
     void show(@Mixin AdminConnection server, @Parameters(paramLabel = "POLICY", description = NAME) String name) {
         server.get(
@@ -95,7 +91,6 @@ public final class PolicyCommand extends CommandGroup {
 
     @Command(
             name = "remove",
-            mixinStandardHelpOptions = true,
             description = "Remove a policy. Detach it from all users and groups first.")
     void remove(@Mixin AdminConnection server, @Parameters(paramLabel = "POLICY", description = NAME) String name) {
         server.request(

@@ -17,7 +17,6 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "can",
-        mixinStandardHelpOptions = true,
         description = {
             "Check whether a user may perform an action, and show which statement of which policy decides.",
             "The check includes the user's groups, and the policy and ACLs of the bucket. It assumes a request over HTTPS at the current time."

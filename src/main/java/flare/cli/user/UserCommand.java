@@ -25,7 +25,6 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "user",
         aliases = "users",
-        mixinStandardHelpOptions = true,
         description = {
             "Manage users and their credentials and policies.",
             "Users access the S3 endpoint with their own access keys instead of the root credentials. A "
@@ -57,7 +56,6 @@ public final class UserCommand extends CommandGroup {
 
     @Command(
             name = "add",
-            mixinStandardHelpOptions = true,
             description = "Create a user and print its credentials. The secret key is shown only once.")
     void add(
             @Mixin AdminConnection server,
@@ -107,7 +105,6 @@ public final class UserCommand extends CommandGroup {
 
     @Command(
             name = "attach",
-            mixinStandardHelpOptions = true,
             description = "Attach named or built-in policies to a user. They take effect immediately.")
     void attach(
             @Mixin AdminConnection server,
@@ -120,7 +117,6 @@ public final class UserCommand extends CommandGroup {
 
     @Command(
             name = "detach",
-            mixinStandardHelpOptions = true,
             description = "Detach policies from a user. The policies of the user's groups still apply.")
     void detach(
             @Mixin AdminConnection server,
@@ -161,7 +157,6 @@ public final class UserCommand extends CommandGroup {
 
     @Command(
             name = "end-sessions",
-            mixinStandardHelpOptions = true,
             description = "End a user's temporary credentials and console logins. Access keys keep working.")
     void endSessions(@Mixin AdminConnection server, @Parameters(paramLabel = "NAME", description = NAME) String name) {
         server.request(
@@ -173,7 +168,7 @@ public final class UserCommand extends CommandGroup {
                         out.println("Ended the temporary credentials and console logins of user " + user.name()));
     }
 
-    @Command(name = "list", mixinStandardHelpOptions = true, description = "List the users.")
+    @Command(name = "list", description = "List the users.")
     void list(@Mixin AdminConnection server) {
         UserList page = server.fetch(USERS, UserList.class);
         List<UserStatus> all = new ArrayList<>(page.users());
@@ -186,7 +181,6 @@ public final class UserCommand extends CommandGroup {
 
     @Command(
             name = "show",
-            mixinStandardHelpOptions = true,
             description = "Show a user's details, policies and access keys. Secret keys are not shown.")
     void show(@Mixin AdminConnection server, @Parameters(paramLabel = "NAME", description = NAME) String name) {
         server.get(path(name), UserStatus.class, UserText::printUser);
@@ -194,7 +188,6 @@ public final class UserCommand extends CommandGroup {
 
     @Command(
             name = "remove",
-            mixinStandardHelpOptions = true,
             description = "Remove a user, including the user's access keys and policies. The user's buckets and "
                     + "objects remain, and are still owned by the same canonical id.")
     void remove(@Mixin AdminConnection server, @Parameters(paramLabel = "NAME", description = NAME) String name) {
@@ -207,14 +200,13 @@ public final class UserCommand extends CommandGroup {
                         "Removed user " + user.name() + ". Its buckets and objects are still owned by " + user.id()));
     }
 
-    @Command(name = "enable", mixinStandardHelpOptions = true, description = "Enable a disabled user.")
+    @Command(name = "enable", description = "Enable a disabled user.")
     void enable(@Mixin AdminConnection server, @Parameters(paramLabel = "NAME", description = NAME) String name) {
         setEnabled(server, name, "enable");
     }
 
     @Command(
             name = "disable",
-            mixinStandardHelpOptions = true,
             description = "Disable a user. All of the user's access keys stop working immediately.")
     void disable(@Mixin AdminConnection server, @Parameters(paramLabel = "NAME", description = NAME) String name) {
         setEnabled(server, name, "disable");

@@ -19,7 +19,6 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "import",
-        mixinStandardHelpOptions = true,
         description = {
             "Import MinIO's users, groups, policies and service accounts with their secret keys.",
             "A later run applies what has changed in MinIO. The import deletes nothing, and keeps what was created"

@@ -25,7 +25,6 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "key",
         aliases = "keys",
-        mixinStandardHelpOptions = true,
         description = "Manage a user's access keys. List them with 'flare user show NAME'.",
         footerHeading = "%nExamples:%n",
         footer = {
@@ -42,7 +41,6 @@ final class UserKeyCommand extends CommandGroup {
 
     @Command(
             name = "add",
-            mixinStandardHelpOptions = true,
             description = "Add an access key and print the credentials. The secret key is shown only once.")
     void add(
             @Mixin AdminConnection server,
@@ -109,7 +107,6 @@ final class UserKeyCommand extends CommandGroup {
 
     @Command(
             name = "show",
-            mixinStandardHelpOptions = true,
             description = "Show an access key with its expiry and limit. The secret key is not shown.")
     void show(
             @Mixin AdminConnection server,
@@ -125,7 +122,6 @@ final class UserKeyCommand extends CommandGroup {
 
     @Command(
             name = "remove",
-            mixinStandardHelpOptions = true,
             description = "Remove an access key. It stops working immediately.")
     void remove(
             @Mixin AdminConnection server,
@@ -134,7 +130,7 @@ final class UserKeyCommand extends CommandGroup {
         change(server, "DELETE", name, key, "", "removed");
     }
 
-    @Command(name = "enable", mixinStandardHelpOptions = true, description = "Enable a disabled access key.")
+    @Command(name = "enable", description = "Enable a disabled access key.")
     void enable(
             @Mixin AdminConnection server,
             @Parameters(paramLabel = "NAME", description = UserCommand.NAME) String name,
@@ -144,7 +140,6 @@ final class UserKeyCommand extends CommandGroup {
 
     @Command(
             name = "disable",
-            mixinStandardHelpOptions = true,
             description = "Disable an access key. It stops working immediately.")
     void disable(
             @Mixin AdminConnection server,

@@ -14,7 +14,6 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "policy",
         aliases = "policies",
-        mixinStandardHelpOptions = true,
         description = {
             "Manage a user's inline policies.",
             "An inline policy belongs to one user. To share a policy between users, see 'flare policy'."
@@ -32,7 +31,6 @@ final class UserPolicyCommand extends CommandGroup {
 
     @Command(
             name = "put",
-            mixinStandardHelpOptions = true,
             description = "Add or replace a policy, either built-in or from a file. It takes effect immediately.")
     void put(
             @Mixin AdminConnection server,
@@ -54,7 +52,7 @@ final class UserPolicyCommand extends CommandGroup {
                 change(server, "PUT", name, policy, document, "set").warnings());
     }
 
-    @Command(name = "list", mixinStandardHelpOptions = true, description = "List the names of a user's policies.")
+    @Command(name = "list", description = "List the names of a user's policies.")
     void list(
             @Mixin AdminConnection server,
             @Parameters(paramLabel = "NAME", description = UserCommand.NAME) String name) {
@@ -64,7 +62,7 @@ final class UserPolicyCommand extends CommandGroup {
                 (user, out) -> user.policies().forEach(out::println));
     }
 
-    @Command(name = "show", mixinStandardHelpOptions = true, description = "Print a policy as JSON.")
+    @Command(name = "show", description = "Print a policy as JSON.")
     void show(
             @Mixin AdminConnection server,
             @Parameters(paramLabel = "NAME", description = UserCommand.NAME) String name,
@@ -74,7 +72,6 @@ final class UserPolicyCommand extends CommandGroup {
 
     @Command(
             name = "remove",
-            mixinStandardHelpOptions = true,
             description = "Remove a policy. It stops applying immediately.")
     void remove(
             @Mixin AdminConnection server,

@@ -17,7 +17,6 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "trust",
-        mixinStandardHelpOptions = true,
         description = {
             "Manage a user's trust rules.",
             "A workload whose token matches a rule gets temporary credentials of the user through AssumeRoleWithWebIdentity."
@@ -35,7 +34,7 @@ final class UserTrustCommand extends CommandGroup {
     private static final String CLAIM =
             "A claim that the token must have, and a pattern for its value with the wildcards * and ?. May be repeated; all claims must match.";
 
-    @Command(name = "add", mixinStandardHelpOptions = true, description = "Add a trust rule.")
+    @Command(name = "add", description = "Add a trust rule.")
     void add(
             @Mixin AdminConnection server,
             @Parameters(paramLabel = "NAME", description = UserCommand.NAME) String name,
@@ -46,7 +45,7 @@ final class UserTrustCommand extends CommandGroup {
         change(server, UserCommand.path(name) + "/trust/add", provider, claims);
     }
 
-    @Command(name = "list", mixinStandardHelpOptions = true, description = "List a user's trust rules.")
+    @Command(name = "list", description = "List a user's trust rules.")
     void list(
             @Mixin AdminConnection server,
             @Parameters(paramLabel = "NAME", description = UserCommand.NAME) String name) {
@@ -55,7 +54,6 @@ final class UserTrustCommand extends CommandGroup {
 
     @Command(
             name = "remove",
-            mixinStandardHelpOptions = true,
             description =
                     "Remove the trust rule with exactly this provider and these claims. Credentials that were already issued stay valid until they expire or you run 'flare user end-sessions'.")
     void remove(
