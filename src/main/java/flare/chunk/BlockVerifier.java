@@ -1,6 +1,7 @@
 package flare.chunk;
 
 import flare.model.ByteRange;
+import flare.util.FlowStage;
 import org.apache.pekko.stream.Attributes;
 import org.apache.pekko.stream.FlowShape;
 import org.apache.pekko.stream.Inlet;
@@ -19,11 +20,8 @@ import org.apache.pekko.util.ByteString;
  *
  * <p>This is a custom stage because block and buffer boundaries differ. All blocks that end in the same input buffer are emitted as one element, without copying.
  */
-public final class BlockVerifier extends GraphStage<FlowShape<ByteString, ByteString>> {
+public final class BlockVerifier extends FlowStage<ByteString, ByteString> {
 
-    private final Inlet<ByteString> in = Inlet.create("BlockVerifier.in");
-    private final Outlet<ByteString> out = Outlet.create("BlockVerifier.out");
-    private final FlowShape<ByteString, ByteString> shape = FlowShape.of(in, out);
     private final BlockCrcs table;
     private final long chunkLength;
     private final ByteRange wanted;
@@ -77,11 +75,6 @@ public final class BlockVerifier extends GraphStage<FlowShape<ByteString, ByteSt
         ByteString good = state.next(blocks);
         state.requireComplete();
         return good;
-    }
-
-    @Override
-    public FlowShape<ByteString, ByteString> shape() {
-        return shape;
     }
 
     @Override

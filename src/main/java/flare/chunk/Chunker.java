@@ -1,5 +1,6 @@
 package flare.chunk;
 
+import flare.util.FlowStage;
 import java.time.Duration;
 import java.util.Optional;
 import org.apache.pekko.stream.Attributes;
@@ -30,16 +31,13 @@ import org.jspecify.annotations.Nullable;
  * substream. This stage collects the next piece while the previous one is written. It flushes a slow body periodically,
  * so that data nodes do not time out. A chunk that is already completely buffered needs no substream.
  */
-public final class Chunker extends GraphStage<FlowShape<ByteString, Chunk>> {
+public final class Chunker extends FlowStage<ByteString, Chunk> {
 
     /** The number of bytes that are collected before they are pushed into the chunk's stream. */
     public static final int PIECE_BYTES = 128 * 1024;
 
     private static final Duration FLUSH_EVERY = Duration.ofSeconds(5);
 
-    private final Inlet<ByteString> in = Inlet.create("Chunker.in");
-    private final Outlet<Chunk> out = Outlet.create("Chunker.out");
-    private final FlowShape<ByteString, Chunk> shape = FlowShape.of(in, out);
     private final int chunkBytes;
     private final int holdBytes;
     private final Duration flushEvery;
@@ -62,11 +60,6 @@ public final class Chunker extends GraphStage<FlowShape<ByteString, Chunk>> {
         this.chunkBytes = chunkBytes;
         this.holdBytes = holdBytes;
         this.flushEvery = flushEvery;
-    }
-
-    @Override
-    public FlowShape<ByteString, Chunk> shape() {
-        return shape;
     }
 
     @Override

@@ -1,6 +1,7 @@
 package flare.data.wire;
 
 import flare.model.text.Durations;
+import flare.util.FlowStage;
 import java.time.Duration;
 import java.util.concurrent.TimeoutException;
 import org.apache.pekko.stream.Attributes;
@@ -22,14 +23,10 @@ import org.apache.pekko.util.ByteString;
  * of prefetched chunks are normally slow), and {@code watchTermination} cannot distinguish a completed transfer from a
  * canceled one.
  */
-final class WatchedBody extends GraphStage<FlowShape<ByteString, ByteString>> {
+final class WatchedBody extends FlowStage<ByteString, ByteString> {
 
     private static final String TICK = "tick";
     private static final int TICKS_PER_STALL = 4;
-
-    private final Inlet<ByteString> in = Inlet.create("WatchedBody.in");
-    private final Outlet<ByteString> out = Outlet.create("WatchedBody.out");
-    private final FlowShape<ByteString, ByteString> shape = FlowShape.of(in, out);
 
     private final long length;
     private final Duration stallTimeout;
@@ -71,11 +68,6 @@ final class WatchedBody extends GraphStage<FlowShape<ByteString, ByteString>> {
      */
     static WatchedBody draining(long length, Duration stallTimeout, End end) {
         return new WatchedBody(length, stallTimeout, true, end);
-    }
-
-    @Override
-    public FlowShape<ByteString, ByteString> shape() {
-        return shape;
     }
 
     @Override

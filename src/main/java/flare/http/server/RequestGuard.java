@@ -1,6 +1,7 @@
 package flare.http.server;
 
 import flare.http.GuardHeaders;
+import flare.util.FlowStage;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Optional;
@@ -34,14 +35,10 @@ import org.apache.pekko.util.ByteString;
  * POST without a length. During shutdown, no request is passed on after the current one. The stage still reads
  * the socket to detect when the client closes it, which confirms that the response has arrived.
  */
-public final class RequestGuard extends GraphStage<FlowShape<ByteString, ByteString>> {
+public final class RequestGuard extends FlowStage<ByteString, ByteString> {
 
     private static final String HEAD_TIMEOUT = "head";
     private static final String LINGER = "linger";
-
-    private final Inlet<ByteString> in = Inlet.create("RequestGuard.in");
-    private final Outlet<ByteString> out = Outlet.create("RequestGuard.out");
-    private final FlowShape<ByteString, ByteString> shape = FlowShape.of(in, out);
 
     private final Drain drain;
     private final Duration headTimeout;
@@ -61,11 +58,6 @@ public final class RequestGuard extends GraphStage<FlowShape<ByteString, ByteStr
     /** Returns true if the connection's first request will be rejected. */
     boolean isOverloaded() {
         return overload.isPresent();
-    }
-
-    @Override
-    public FlowShape<ByteString, ByteString> shape() {
-        return shape;
     }
 
     @Override

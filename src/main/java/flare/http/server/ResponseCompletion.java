@@ -1,5 +1,6 @@
 package flare.http.server;
 
+import flare.util.FlowStage;
 import java.util.function.LongConsumer;
 import org.apache.pekko.stream.Attributes;
 import org.apache.pekko.stream.FlowShape;
@@ -15,21 +16,13 @@ import org.apache.pekko.util.ByteString;
  * Passes a response body through and reports its size in bytes when the stream terminates for any reason. This is a
  * custom stage because {@code watchTermination} would wake a thread of the JVM's common pool for each response.
  */
-public final class ResponseCompletion extends GraphStage<FlowShape<ByteString, ByteString>> {
+public final class ResponseCompletion extends FlowStage<ByteString, ByteString> {
 
-    private final Inlet<ByteString> in = Inlet.create("ResponseCompletion.in");
-    private final Outlet<ByteString> out = Outlet.create("ResponseCompletion.out");
-    private final FlowShape<ByteString, ByteString> shape = FlowShape.of(in, out);
     private final LongConsumer ended;
 
     /** @param ended called on the stream's thread */
     public ResponseCompletion(LongConsumer ended) {
         this.ended = ended;
-    }
-
-    @Override
-    public FlowShape<ByteString, ByteString> shape() {
-        return shape;
     }
 
     @Override

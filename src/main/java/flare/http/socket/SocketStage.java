@@ -2,6 +2,7 @@ package flare.http.socket;
 
 import flare.http.socket.SocketConnection.Event;
 import flare.http.socket.SocketConnection.Signal;
+import flare.util.FlowStage;
 import flare.util.memory.BufferPool;
 import java.io.IOException;
 import java.time.Duration;
@@ -33,14 +34,11 @@ import org.apache.pekko.util.ByteString;
  * free, which can take many minutes with a slow peer. A write succeeds as soon as any space is free, so the retry
  * detects that the peer is still reading.
  */
-final class SocketStage extends GraphStage<FlowShape<ByteString, ByteString>> {
+final class SocketStage extends FlowStage<ByteString, ByteString> {
 
     private static final String RETRY_WRITE = "retry write";
     private static final int RETRIES_PER_TIMEOUT = 60;
 
-    private final Inlet<ByteString> in = Inlet.create("SocketStage.in");
-    private final Outlet<ByteString> out = Outlet.create("SocketStage.out");
-    private final FlowShape<ByteString, ByteString> shape = FlowShape.of(in, out);
     private final SocketConnection socket;
     private final Duration writeTimeout;
 
@@ -48,11 +46,6 @@ final class SocketStage extends GraphStage<FlowShape<ByteString, ByteString>> {
     SocketStage(SocketConnection socket, Duration writeTimeout) {
         this.writeTimeout = writeTimeout;
         this.socket = socket;
-    }
-
-    @Override
-    public FlowShape<ByteString, ByteString> shape() {
-        return shape;
     }
 
     @Override

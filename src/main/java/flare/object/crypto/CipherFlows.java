@@ -1,5 +1,6 @@
 package flare.object.crypto;
 
+import flare.util.FlowStage;
 import java.util.function.Supplier;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.stream.Attributes;
@@ -19,7 +20,7 @@ public final class CipherFlows {
     private CipherFlows() {}
 
     public static Flow<ByteString, ByteString, NotUsed> encrypting(FrameCipher cipher, long firstFrame) {
-        return Flow.fromGraph(new Conversion("Encrypt", () -> new Encryptor(cipher, firstFrame)));
+        return Flow.fromGraph(new Conversion(() -> new Encryptor(cipher, firstFrame)));
     }
 
     /**
@@ -27,7 +28,7 @@ public final class CipherFlows {
      * with DATA_DAMAGED if a frame is corrupt or missing.
      */
     public static Flow<ByteString, ByteString, NotUsed> decrypting(Iterable<EncryptedRange> ranges) {
-        return Flow.fromGraph(new Conversion("Decrypt", () -> new Decryptor(ranges.iterator())));
+        return Flow.fromGraph(new Conversion(() -> new Decryptor(ranges.iterator())));
     }
 
     public static ByteString encrypt(FrameCipher cipher, ByteString plain) {
@@ -56,24 +57,12 @@ public final class CipherFlows {
     }
 
     /** A custom stage, because {@code map} cannot emit the last frame's tag at the end of the stream. */
-    private static final class Conversion extends GraphStage<FlowShape<ByteString, ByteString>> {
-
-        private final Inlet<ByteString> in;
-        private final Outlet<ByteString> out;
-        private final FlowShape<ByteString, ByteString> shape;
+    private static final class Conversion extends FlowStage<ByteString, ByteString> {
 
         private final Supplier<Converter> newConverter;
 
-        Conversion(String name, Supplier<Converter> newConverter) {
+        Conversion(Supplier<Converter> newConverter) {
             this.newConverter = newConverter;
-            in = Inlet.create(name + ".in");
-            out = Outlet.create(name + ".out");
-            shape = FlowShape.of(in, out);
-        }
-
-        @Override
-        public FlowShape<ByteString, ByteString> shape() {
-            return shape;
         }
 
         @Override

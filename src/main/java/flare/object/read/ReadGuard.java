@@ -5,6 +5,7 @@ import flare.model.Fault;
 import flare.model.FlareException;
 import flare.model.text.Durations;
 import flare.object.common.ObjectMetrics;
+import flare.util.FlowStage;
 import java.time.Duration;
 import java.util.function.BooleanSupplier;
 import org.apache.pekko.stream.Attributes;
@@ -24,15 +25,12 @@ import org.apache.pekko.util.ByteString;
  *
  * <p>This is a custom stage because it must see every kind of termination, including an abrupt one.
  */
-final class ReadGuard extends GraphStage<FlowShape<ByteString, ByteString>> {
+final class ReadGuard extends FlowStage<ByteString, ByteString> {
 
     static final Duration RATE_INTERVAL = Duration.ofSeconds(30);
     private static final String AGE = "age";
     private static final String RATE = "rate";
 
-    private final Inlet<ByteString> in = Inlet.create("ReadGuard.in");
-    private final Outlet<ByteString> out = Outlet.create("ReadGuard.out");
-    private final FlowShape<ByteString, ByteString> shape = FlowShape.of(in, out);
     private final ReadLease lease;
     private final SessionSettings settings;
     private final ObjectMetrics metrics;
@@ -51,11 +49,6 @@ final class ReadGuard extends GraphStage<FlowShape<ByteString, ByteString>> {
         this.metrics = metrics;
         this.memoryPressure = memoryPressure;
         this.rateInterval = rateInterval;
-    }
-
-    @Override
-    public FlowShape<ByteString, ByteString> shape() {
-        return shape;
     }
 
     @Override

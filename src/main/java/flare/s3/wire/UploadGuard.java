@@ -4,6 +4,7 @@ import flare.config.HttpSettings;
 import flare.model.Fault;
 import flare.model.FlareException;
 import flare.model.text.Durations;
+import flare.util.FlowStage;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
@@ -34,16 +35,12 @@ import org.apache.pekko.util.ByteString;
  * connection can be reused. Otherwise the data stays unread, and Pekko closes the connection after the response.
  * The rate is measured only while the consumer waits for data, so a slow disk is never mistaken for a slow client.
  */
-final class UploadGuard extends GraphStage<FlowShape<ByteString, ByteString>> {
+final class UploadGuard extends FlowStage<ByteString, ByteString> {
 
     /** The body of a rejected request is drained if at most this many bytes remain. */
     static final int DISCARD_BYTES = 256 * 1024;
 
     private static final int CHECKS_PER_STALL = 4;
-
-    private final Inlet<ByteString> in = Inlet.create("UploadGuard.in");
-    private final Outlet<ByteString> out = Outlet.create("UploadGuard.out");
-    private final FlowShape<ByteString, ByteString> shape = FlowShape.of(in, out);
 
     private final HttpSettings limits;
     private final BooleanSupplier underPressure;
@@ -70,11 +67,6 @@ final class UploadGuard extends GraphStage<FlowShape<ByteString, ByteString>> {
         this.body = body;
         this.received = received;
         this.settled = settled;
-    }
-
-    @Override
-    public FlowShape<ByteString, ByteString> shape() {
-        return shape;
     }
 
     @Override
