@@ -2,6 +2,7 @@ package flare.chunk;
 
 import flare.model.Fault;
 import flare.model.FlareException;
+import flare.util.Hashes;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -46,14 +47,6 @@ public final class Digests
     /** The length of a body and, if requested, its 16-byte MD5. */
     public record Summary(long length, Optional<byte[]> md5) {}
 
-    public static MessageDigest newMd5() {
-        try {
-            return MessageDigest.getInstance("MD5");
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException(e);
-        }
-    }
-
     @Override
     public FlowShape<ByteString, ByteString> shape() {
         return shape;
@@ -68,7 +61,7 @@ public final class Digests
     private final class Logic extends GraphStageLogic {
 
         private final CompletableFuture<Summary> summary;
-        private final @Nullable MessageDigest md5 = wantsMd5 ? newMd5() : null;
+        private final @Nullable MessageDigest md5 = wantsMd5 ? Hashes.md5() : null;
         private long length;
 
         Logic(CompletableFuture<Summary> summary) {

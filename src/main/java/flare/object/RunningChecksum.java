@@ -5,6 +5,7 @@ import com.dynatrace.hash4j.hashing.HashStream64;
 import com.dynatrace.hash4j.hashing.HashValue128;
 import com.dynatrace.hash4j.hashing.Hashing;
 import flare.model.ChecksumAlgorithm;
+import flare.util.Hashes;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -98,12 +99,7 @@ public interface RunningChecksum {
     }
 
     private static RunningChecksum of(String name) {
-        MessageDigest digest;
-        try {
-            digest = MessageDigest.getInstance(name);
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException(name + " is not available", e);
-        }
+        MessageDigest digest = Hashes.digest(name);
         return new RunningChecksum() {
             @Override
             public void update(ByteBuffer buffer) {

@@ -17,6 +17,7 @@ import flare.s3.op.ListHandlers;
 import flare.s3.wire.Responses;
 import flare.s3.wire.S3Xml;
 import flare.s3.wire.XmlWriter;
+import flare.util.Hashes;
 import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
@@ -197,7 +198,7 @@ public final class LocalClient {
         // S3 requires Content-MD5 for some documents.
         HttpRequest request = template.withMethod(method)
                 .withEntity(HttpEntities.create(body))
-                .addHeader(RawHeader.create("Content-MD5", md5(body)));
+                .addHeader(RawHeader.create("Content-MD5", Base64.getEncoder().encodeToString(Hashes.md5().digest(body))));
         return call(request, "/" + bucket + "?" + subresource)
                 .thenCompose(response -> response.entity().toStrict(READ_TIMEOUT.toMillis(), system))
                 .thenApply(entity -> entity.getData().utf8String());
@@ -219,14 +220,5 @@ public final class LocalClient {
                         object.key().text(), object.size(), XmlWriter.iso(object.lastModified()), object.etag()))
                 .toList();
         return new Page(items, listing.next().isPresent());
-    }
-
-    private static String md5(byte[] body) {
-        try {
-            return Base64.getEncoder()
-                    .encodeToString(MessageDigest.getInstance("MD5").digest(body));
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("MD5 is not available", e);
-        }
     }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import flare.chunk.Digests;
 import flare.sync.events.listen.FeedPage;
+import flare.util.Hashes;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -48,7 +49,7 @@ class ChangeCausesLiveTest {
             String marker = expect("delete-marker-created", client.call("DELETE", "/logged/b", ""))
                     .header("x-amz-version-id");
             String delete = "<Delete><Object><Key>b</Key><VersionId>" + marker + "</VersionId></Object></Delete>";
-            String md5 = Base64.getEncoder().encodeToString(Digests.newMd5().digest(SignedClient.bytes(delete)));
+            String md5 = Base64.getEncoder().encodeToString(Hashes.md5().digest(SignedClient.bytes(delete)));
             expect("delete", client.call("POST", "/logged?delete", delete, "content-md5", md5));
 
             FeedPage page = new ObjectMapper()

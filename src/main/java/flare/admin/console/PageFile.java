@@ -1,5 +1,6 @@
 package flare.admin.console;
 
+import flare.util.Hashes;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -19,7 +20,7 @@ record PageFile(ByteString bytes, String type, String tag) {
     }
 
     static PageFile of(byte[] bytes, String type) {
-        byte[] digest = sha256(bytes);
+        byte[] digest = Hashes.sha256().digest(bytes);
         return new PageFile(
                 ByteString.fromArray(bytes),
                 type,
@@ -28,14 +29,6 @@ record PageFile(ByteString bytes, String type, String tag) {
 
     /** Returns the Content-Security-Policy hash source that allows an inline script. */
     static String hashSource(String script) {
-        return "'sha256-" + Base64.getEncoder().encodeToString(sha256(script.getBytes(StandardCharsets.UTF_8))) + "'";
-    }
-
-    private static byte[] sha256(byte[] bytes) {
-        try {
-            return MessageDigest.getInstance("SHA-256").digest(bytes);
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("SHA-256 is not available", e);
-        }
+        return "'sha256-" + Base64.getEncoder().encodeToString(Hashes.sha256().digest(script.getBytes(StandardCharsets.UTF_8))) + "'";
     }
 }

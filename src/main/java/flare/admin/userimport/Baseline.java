@@ -3,6 +3,7 @@ package flare.admin.userimport;
 import static flare.admin.userimport.Report.await;
 
 import flare.auth.iam.ImportRecords;
+import flare.util.Hashes;
 import java.util.Collection;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -56,6 +57,6 @@ final class Baseline {
     }
 
     private static String hash(String fact) {
-        return Marks.sha256(fact).substring(0, HASH_DIGITS);
+        return Hashes.sha256Hex(fact).substring(0, HASH_DIGITS);
     }
 }

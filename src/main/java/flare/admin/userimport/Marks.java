@@ -12,6 +12,7 @@ import flare.model.user.PolicyName;
 import flare.model.user.UserInfo;
 import flare.model.user.UserKey;
 import flare.model.user.UserName;
+import flare.util.Hashes;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
@@ -41,12 +42,12 @@ record Marks(String source) {
     }
 
     CanonicalId userId(UserName name) {
-        return new CanonicalId(sha256(importedFrom() + "/user/" + name));
+        return new CanonicalId(Hashes.sha256Hex(importedFrom() + "/user/" + name));
     }
 
     /** Returns the id of the user that holds the service accounts of MinIO's root. */
     CanonicalId rootKeysId() {
-        return new CanonicalId(sha256(importedFrom() + "/root"));
+        return new CanonicalId(Hashes.sha256Hex(importedFrom() + "/root"));
     }
 
     boolean isImported(UserInfo user) {
@@ -64,7 +65,7 @@ record Marks(String source) {
 
     /** Returns the Id of an imported policy. It includes a hash, which reveals later edits of the statements. */
     String policyId(JsonNode statements) {
-        return importedFrom() + ":" + sha256(statements.toString()).substring(0, POLICY_HASH_DIGITS);
+        return importedFrom() + ":" + Hashes.sha256Hex(statements.toString()).substring(0, POLICY_HASH_DIGITS);
     }
 
     boolean isImported(JsonNode policy) {
@@ -87,13 +88,5 @@ record Marks(String source) {
 
     private String importedFrom() {
         return ImportedNames.MARK_PREFIX + source;
-    }
-
-    static String sha256(String text) {
-        try {
-            return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(text.getBytes(UTF_8)));
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("Every JDK has SHA-256", e);
-        }
     }
 }

@@ -1,5 +1,6 @@
 package flare.auth.oidc;
 
+import flare.util.Hashes;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -79,7 +80,7 @@ public final class PendingLogin {
 
     /** Returns the PKCE challenge for the method S256 (RFC 7636). */
     String challenge() {
-        return base64(sha256(verifier));
+        return base64(Hashes.sha256().digest(bytes(verifier)));
     }
 
     boolean hasState(String returned) {
@@ -88,14 +89,6 @@ public final class PendingLogin {
 
     boolean hasNonce(String returned) {
         return MessageDigest.isEqual(bytes(nonce), bytes(returned));
-    }
-
-    private static byte[] sha256(String text) {
-        try {
-            return MessageDigest.getInstance("SHA-256").digest(bytes(text));
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("SHA-256 is not available", e);
-        }
     }
 
     private static String randomText() {

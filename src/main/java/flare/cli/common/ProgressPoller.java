@@ -1,5 +1,6 @@
 package flare.cli.common;
 
+import flare.util.Interrupts;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.Optional;
@@ -103,11 +104,6 @@ public final class ProgressPoller {
     }
 
     public static void pause(Duration time) {
-        try {
-            Thread.sleep(time.toMillis());
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new CommandFailedException(ExitCode.FAILURE, "Interrupted. The work continues in the background.");
-        }
+        Interrupts.sleep(time, e -> new CommandFailedException(ExitCode.FAILURE, "Interrupted. The work continues in the background."));
     }
 }

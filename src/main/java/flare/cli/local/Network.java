@@ -1,5 +1,6 @@
 package flare.cli.local;
 
+import flare.util.Hashes;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.regex.Pattern;
@@ -30,10 +31,7 @@ public record Network(String tag, String prefix) {
 
     /** Derives names and addresses from the cluster's directory, so that two clusters do not collide. */
     public static Network separate(Path directory) {
-        byte[] path = directory.toAbsolutePath().normalize().toString().getBytes(StandardCharsets.UTF_8);
-        CRC32C crc = new CRC32C();
-        crc.update(path);
-        int hash = (int) crc.getValue();
+        int hash = Hashes.crc32c(directory.toAbsolutePath().normalize().toString());
         return new Network(String.format("%06x", hash & 0xffffff), "10." + (hash >>> 24) + "." + (hash >>> 16 & 0xff));
     }
 

@@ -6,6 +6,7 @@ import flare.cli.common.CommandFailedException;
 import flare.cli.common.ExitCode;
 import flare.cli.common.ProgressLine;
 import flare.cli.common.Text;
+import flare.util.Interrupts;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.HashSet;
@@ -141,12 +142,7 @@ final class BacklogWaiter {
     }
 
     private static void sleep(Duration time) {
-        try {
-            Thread.sleep(time.toMillis());
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw failure("Interrupted. The replication continues in the background.");
-        }
+        Interrupts.sleep(time, e -> failure("Interrupted. The replication continues in the background."));
     }
 
     private static String describe(ReplicationReport.Entry entry) {

@@ -4,6 +4,7 @@ import flare.chunk.BlockCrcs;
 import flare.data.pack.PackRecord.Located;
 import flare.model.BlobId;
 import flare.model.ChunkId;
+import flare.util.Hashes;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -67,7 +68,7 @@ record PackFile(UUID cluster, UUID salt, long number) {
         bytes.putLong(number);
         put(salt, bytes);
         bytes.putInt(0);
-        bytes.putInt(crc32c(bytes.duplicate().flip()));
+        bytes.putInt(Hashes.crc32c(bytes.duplicate().flip()));
         return bytes.flip();
     }
 
@@ -140,11 +141,11 @@ record PackFile(UUID cluster, UUID salt, long number) {
     /** Returns the table of contents and the trailer for a pack whose records end at {@code end}. */
     ByteBuffer encodeContents(ByteArrayOutputStream contents, int end) {
         ByteBuffer bytes = ByteBuffer.allocate(contents.size() + TRAILER_BYTES).put(contents.toByteArray());
-        int contentsCrc = crc32c(bytes.duplicate().flip());
+        int contentsCrc = Hashes.crc32c(bytes.duplicate().flip());
         int trailerAt = bytes.position();
         bytes.putInt(trailerAt / ENTRY_BYTES).putInt(0).putLong(end);
         bytes.putInt(contentsCrc).putInt(header().getInt(HEADER_BYTES - CRC_BYTES));
-        bytes.putInt(crc32c(bytes.duplicate().flip().position(trailerAt)));
+        bytes.putInt(Hashes.crc32c(bytes.duplicate().flip().position(trailerAt)));
         return bytes.putInt(END_MAGIC).flip();
     }
 
@@ -155,7 +156,7 @@ record PackFile(UUID cluster, UUID salt, long number) {
         long at = trailer.getLong(from + 8);
         boolean whole = trailer.getInt(from + 4) == 0
                 && trailer.getInt(from + 20) == header().getInt(HEADER_BYTES - CRC_BYTES)
-                && trailer.getInt(from + 24) == crc32c(trailer.slice(from, 24))
+                && trailer.getInt(from + 24) == Hashes.crc32c(trailer.slice(from, 24))
                 && trailer.getInt(from + 28) == END_MAGIC
                 && at >= HEADER_BYTES
                 && at + (long) entries * ENTRY_BYTES + TRAILER_BYTES == size;
@@ -166,7 +167,7 @@ record PackFile(UUID cluster, UUID salt, long number) {
     Optional<List<Located>> contents(ByteBuffer ending) {
         int trailerAt = ending.limit() - TRAILER_BYTES;
         ByteBuffer contents = ending.slice(0, trailerAt);
-        if (crc32c(contents) != ending.getInt(trailerAt + 16)) {
+        if (Hashes.crc32c(contents) != ending.getInt(trailerAt + 16)) {
             return Optional.empty();
         }
         List<Located> records = new ArrayList<>(trailerAt / ENTRY_BYTES);
@@ -181,12 +182,6 @@ record PackFile(UUID cluster, UUID salt, long number) {
 
     private static void put(UUID id, ByteBuffer into) {
         into.putLong(id.getMostSignificantBits()).putLong(id.getLeastSignificantBits());
-    }
-
-    static int crc32c(ByteBuffer bytes) {
-        CRC32C crc = new CRC32C();
-        crc.update(bytes.duplicate());
-        return (int) crc.getValue();
     }
 
     static boolean isPadding(byte[] record, int from) {

@@ -4,6 +4,7 @@ import flare.chunk.BlockCrcs;
 import flare.data.CorruptChunkException;
 import flare.model.BlobId;
 import flare.model.ChunkId;
+import flare.util.Hashes;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -58,7 +59,7 @@ public final class ChunkFile {
 
     /** Decodes the block checksums and verifies them against the footer's table checksum and data checksum. */
     static BlockCrcs decodeTable(ByteBuffer bytes, Footer footer) throws CorruptChunkException {
-        if (crc32c(bytes) != footer.tableCrc) {
+        if (Hashes.crc32c(bytes) != footer.tableCrc) {
             throw new CorruptChunkException("checksum mismatch in the block checksum table");
         }
         int[] crcs = new int[bytes.remaining() / Integer.BYTES];
@@ -68,12 +69,6 @@ public final class ChunkFile {
             throw new CorruptChunkException("the block checksums do not match the chunk checksum");
         }
         return table;
-    }
-
-    public static int crc32c(ByteBuffer bytes) {
-        CRC32C crc = new CRC32C();
-        crc.update(bytes.duplicate());
-        return (int) crc.getValue();
     }
 
     private static void expectMagic(ByteBuffer bytes, byte[] magic, String where) throws CorruptChunkException {
@@ -92,7 +87,7 @@ public final class ChunkFile {
             bytes.putLong(cluster.getMostSignificantBits()).putLong(cluster.getLeastSignificantBits());
             bytes.putLong(chunk.blob().session()).putLong(chunk.blob().counter());
             bytes.putLong(generation).putInt(0);
-            bytes.putInt(crc32c(bytes.duplicate().flip()));
+            bytes.putInt(Hashes.crc32c(bytes.duplicate().flip()));
             return bytes.flip();
         }
 
@@ -100,7 +95,7 @@ public final class ChunkFile {
             if (bytes.remaining() != HEADER_BYTES) {
                 throw new CorruptChunkException("invalid header length: " + bytes.remaining() + " bytes");
             }
-            int computed = crc32c(bytes.slice(bytes.position(), HEADER_CRC_AT));
+            int computed = Hashes.crc32c(bytes.slice(bytes.position(), HEADER_CRC_AT));
             expectMagic(bytes, MAGIC, "header");
             int version = bytes.getInt();
             int ordinal = bytes.getInt();
@@ -132,12 +127,12 @@ public final class ChunkFile {
         ByteBuffer encode() {
             ByteBuffer bytes = ByteBuffer.allocate(FOOTER_BYTES);
             bytes.putLong(length).putInt(crc32c).putInt(tableCrc).putInt(headerCrc);
-            bytes.putInt(ChunkFile.crc32c(bytes.duplicate().flip()));
+            bytes.putInt(Hashes.crc32c(bytes.duplicate().flip()));
             return bytes.put(END_MAGIC).flip();
         }
 
         static Footer decode(ByteBuffer bytes) throws CorruptChunkException {
-            int computed = ChunkFile.crc32c(bytes.slice(bytes.position(), FOOTER_CRC_AT));
+            int computed = Hashes.crc32c(bytes.slice(bytes.position(), FOOTER_CRC_AT));
             Footer footer = new Footer(bytes.getLong(), bytes.getInt(), bytes.getInt(), bytes.getInt());
             int stored = bytes.getInt();
             expectMagic(bytes, END_MAGIC, "footer");

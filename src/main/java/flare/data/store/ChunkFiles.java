@@ -10,6 +10,7 @@ import flare.data.DataNodeException.Kind;
 import flare.data.disk.Disk;
 import flare.data.disk.FailStopDisk;
 import flare.model.ChunkId;
+import flare.util.Hashes;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -165,8 +166,8 @@ final class ChunkFiles {
         ChunkId chunk = header.chunk();
         Path temporary = layout.temporary().resolve(StoreLayout.name(chunk) + "-" + uniqueNames.get());
         ByteBuffer table = content.slice(length, ChunkFile.tableBytes(length));
-        int crc32c = ChunkFile.crc32c(content.slice(0, length));
-        ByteBuffer footer = new ChunkFile.Footer(length, crc32c, ChunkFile.crc32c(table), header.crc()).encode();
+        int crc32c = Hashes.crc32c(content.slice(0, length));
+        ByteBuffer footer = new ChunkFile.Footer(length, crc32c, Hashes.crc32c(table), header.crc()).encode();
         try (Disk.DiskFile file = disk.create(temporary)) {
             for (ByteBuffer part : new ByteBuffer[] {header.encode(), content.slice(0, length), table, footer}) {
                 file.writeFully(part);

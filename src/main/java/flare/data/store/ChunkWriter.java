@@ -15,6 +15,7 @@ import flare.data.pack.PackedChunk;
 import flare.data.store.ChunkFile.Footer;
 import flare.data.store.ChunkFile.Header;
 import flare.data.store.ChunkStore.WriteSpec;
+import flare.util.Hashes;
 import flare.util.memory.BufferPool;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -249,7 +250,7 @@ final class ChunkWriter {
         CopyReceipt receipt = new CopyReceipt(length, table.fold(length));
         checkMatchesSpec(receipt);
         ByteBuffer encoded = ChunkFile.encodeTable(table);
-        Footer footer = new Footer(length, receipt.crc32c(), ChunkFile.crc32c(encoded), header.crc());
+        Footer footer = new Footer(length, receipt.crc32c(), Hashes.crc32c(encoded), header.crc());
         if (buffer.remaining() < encoded.remaining() + ChunkFile.FOOTER_BYTES) {
             drain(out, buffer);
         }

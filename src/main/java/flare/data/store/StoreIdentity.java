@@ -6,6 +6,7 @@ import flare.data.DataNodeException;
 import flare.data.DataNodeException.Kind;
 import flare.data.disk.Disk;
 import flare.data.disk.FailStopDisk;
+import flare.util.Hashes;
 import flare.util.io.IoReason;
 import java.io.IOException;
 import java.io.InputStream;
@@ -148,7 +149,7 @@ public record StoreIdentity(UUID node, Optional<UUID> cluster, long incarnation,
     }
 
     private static int crc(String lines) {
-        return ChunkFile.crc32c(ByteBuffer.wrap(lines.getBytes(US_ASCII)));
+        return Hashes.crc32c(ByteBuffer.wrap(lines.getBytes(US_ASCII)));
     }
 
     /** The node and cluster that the caller expects the directory to belong to, if known. */

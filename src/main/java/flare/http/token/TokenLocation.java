@@ -1,5 +1,6 @@
 package flare.http.token;
 
+import flare.util.Hashes;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -42,12 +43,6 @@ public record TokenLocation(Path file, String digest) {
     }
 
     private static String digest(String token, int port) {
-        try {
-            return HexFormat.of()
-                    .formatHex(MessageDigest.getInstance("SHA-256")
-                            .digest((port + " " + token).getBytes(StandardCharsets.UTF_8)));
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("SHA-256 is not available", e);
-        }
+        return Hashes.sha256Hex(port + " " + token);
     }
 }

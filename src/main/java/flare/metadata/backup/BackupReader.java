@@ -1,6 +1,7 @@
 package flare.metadata.backup;
 
 import flare.model.text.Plurals;
+import flare.util.Hashes;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -89,7 +90,7 @@ public final class BackupReader {
             throw new BackupException("not a Flare metadata backup: it begins with '" + file.name() + "'");
         }
         byte[] text = readSmallFile(file, BackupLayout.MAX_HEADER_BYTES);
-        found.add(new FileDigest(file, BackupSource.sha256().digest(text)));
+        found.add(new FileDigest(file, Hashes.sha256().digest(text)));
         return BackupHeader.decode(text);
     }
 
@@ -113,7 +114,7 @@ public final class BackupReader {
             throw new BackupException("the backup contains '" + file.name() + "' twice, or more than "
                     + BackupLayout.MAX_FILES + " files");
         }
-        MessageDigest digest = BackupSource.sha256();
+        MessageDigest digest = Hashes.sha256();
         try (OutputStream out = target.file(file.name().substring(BackupLayout.STATE.length()))) {
             long left = file.size();
             while (left > 0) {

@@ -1,5 +1,6 @@
 package flare.metadata.backup;
 
+import flare.util.Hashes;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.Closeable;
@@ -31,7 +32,7 @@ public final class BackupSource implements Closeable {
     private static final class OpenFile {
         private final TarHeader header;
         private final InputStream bytes;
-        private final MessageDigest digest = sha256();
+        private final MessageDigest digest = Hashes.sha256();
         private long left;
 
         private OpenFile(TarHeader header, InputStream bytes) {
@@ -197,7 +198,7 @@ public final class BackupSource implements Closeable {
 
     private byte[] encodeFile(String name, byte[] content) {
         TarHeader file = new TarHeader(name, content.length);
-        digests.add(new FileDigest(file, sha256().digest(content)));
+        digests.add(new FileDigest(file, Hashes.sha256().digest(content)));
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         bytes.writeBytes(file.encode(modifiedSeconds()));
         bytes.writeBytes(content);
@@ -207,13 +208,5 @@ public final class BackupSource implements Closeable {
 
     private long modifiedSeconds() {
         return Math.max(0, header.taken().getEpochSecond());
-    }
-
-    static MessageDigest sha256() {
-        try {
-            return MessageDigest.getInstance("SHA-256");
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("Every JVM supports SHA-256", e);
-        }
     }
 }

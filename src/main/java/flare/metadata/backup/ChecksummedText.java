@@ -1,5 +1,6 @@
 package flare.metadata.backup;
 
+import flare.util.Hashes;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
@@ -38,8 +39,6 @@ final class ChecksummedText {
     }
 
     private static String crc(String text) {
-        CRC32C crc = new CRC32C();
-        crc.update(text.getBytes(StandardCharsets.UTF_8));
-        return String.format("%08x", crc.getValue());
+        return String.format("%08x", Hashes.crc32c(text));
     }
 }

@@ -1,5 +1,6 @@
 package flare.metadata.files;
 
+import flare.util.Hashes;
 import java.nio.charset.StandardCharsets;
 import java.util.zip.CRC32C;
 
@@ -9,8 +10,6 @@ final class ChecksumLine {
     private ChecksumLine() {}
 
     static String appendTo(CharSequence body) {
-        CRC32C crc = new CRC32C();
-        crc.update(body.toString().getBytes(StandardCharsets.UTF_8));
-        return body + "crc32c " + Long.toHexString(crc.getValue()) + "\n";
+        return body + "crc32c " + Integer.toHexString(Hashes.crc32c(body.toString())) + "\n";
     }
 }

@@ -2,6 +2,7 @@ package flare.metadata.files;
 
 import flare.metadata.files.LogFiles.Segment;
 import flare.metadata.state.ReplicatedState.Position;
+import flare.util.Hashes;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -78,8 +79,6 @@ final class LogReader {
     }
 
     private static boolean hasChecksum(byte[] bytes, int from, int to) {
-        CRC32C crc = new CRC32C();
-        crc.update(bytes, from, to - from);
-        return ByteBuffer.wrap(bytes).getInt(to) == (int) crc.getValue();
+        return ByteBuffer.wrap(bytes).getInt(to) == Hashes.crc32c(ByteBuffer.wrap(bytes, from, to - from));
     }
 }

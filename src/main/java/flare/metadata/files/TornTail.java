@@ -1,6 +1,7 @@
 package flare.metadata.files;
 
 import flare.metadata.files.LogFiles.Segment;
+import flare.util.Hashes;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -159,9 +160,7 @@ public final class TornTail {
 
     private int difference(int at, int end) {
         int checksumAt = end - Integer.BYTES;
-        CRC32C crc = new CRC32C();
-        crc.update(bytes.slice(at, checksumAt - at));
-        return bytes.getInt(checksumAt) ^ (int) crc.getValue();
+        return bytes.getInt(checksumAt) ^ Hashes.crc32c(bytes.slice(at, checksumAt - at));
     }
 
     /** Returns the offset of the next valid entry with at least this index, or {@link #limit} if there is none. */

@@ -5,6 +5,7 @@ import flare.metadata.files.MetaDirectory;
 import flare.metadata.files.MetaDirectory.Identity;
 import flare.metadata.group.BootstrapRule.Stage;
 import flare.metadata.group.RaftMembers.Member;
+import flare.util.Interrupts;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -236,11 +237,6 @@ final class Bootstrap {
     }
 
     private static void pause() throws IOException {
-        try {
-            Thread.sleep(PAUSE.toMillis());
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IOException("Interrupted while waiting for the other initial peers", e);
-        }
+        Interrupts.sleep(PAUSE, e -> new IOException("Interrupted while waiting for the other initial peers", e));
     }
 }

@@ -4,6 +4,7 @@ import flare.metadata.RaftChange.Transfer;
 import flare.metadata.RaftPeerView;
 import flare.metadata.Unavailable;
 import flare.model.FlareException;
+import flare.util.Interrupts;
 import java.io.Closeable;
 import java.io.IOException;
 import java.time.Duration;
@@ -256,12 +257,7 @@ final class GroupClient implements Closeable {
     }
 
     static void pause() throws IOException {
-        try {
-            Thread.sleep(PAUSE.toMillis());
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IOException("interrupted", e);
-        }
+        Interrupts.sleep(PAUSE, e -> new IOException("interrupted", e));
     }
 
     @Override

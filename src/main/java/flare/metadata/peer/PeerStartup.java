@@ -12,6 +12,7 @@ import flare.metadata.group.RaftMembers;
 import flare.metadata.raft.LocalGroup;
 import flare.metadata.raft.RatisNode;
 import flare.metadata.recovery.Ownership;
+import flare.util.Interrupts;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -222,11 +223,6 @@ final class PeerStartup {
 
     private void pause() throws IOException {
         slots.update();
-        try {
-            Thread.sleep(PAUSE.toMillis());
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IOException("Interrupted while starting the Raft peers", e);
-        }
+        Interrupts.sleep(PAUSE, e -> new IOException("Interrupted while starting the Raft peers", e));
     }
 }

@@ -2,6 +2,7 @@ package flare.node.disks;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import flare.util.Hashes;
 import flare.util.io.DurableFiles;
 import java.io.IOException;
 import java.io.InputStream;
@@ -214,8 +215,6 @@ record DiskRecord(UUID set, Optional<UUID> cluster, long sequence, List<Entry> e
     }
 
     private static String checksumLine(String lines) {
-        CRC32C crc = new CRC32C();
-        crc.update(lines.getBytes(UTF_8));
-        return String.format("crc32c %08x\n", crc.getValue());
+        return String.format("crc32c %08x\n", Hashes.crc32c(lines));
     }
 }

@@ -3,6 +3,8 @@ package flare.node.disks;
 import flare.StartFailedException;
 import flare.config.Settings;
 import flare.model.layout.Coding;
+import flare.node.process.Await;
+import flare.util.Interrupts;
 import flare.util.io.IoReason;
 import flare.util.io.Ownership;
 import java.nio.file.Path;
@@ -66,7 +68,7 @@ final class DiskStartup {
             // Disks are mounted one after another, so continue only when nothing has changed for a moment.
             Map<Path, DiskContent> before;
             do {
-                pause(settings.data().diskCheckInterval());
+                Await.pause(settings.data().diskCheckInterval());
                 before = contents;
                 contents = examineAll();
             } while (!contents.equals(before) && monitors.stream().noneMatch(DiskMonitor::isOnline));
@@ -297,17 +299,8 @@ final class DiskStartup {
             if (System.nanoTime() - deadline > 0) {
                 return false;
             }
-            pause(POLL_INTERVAL);
+            Await.pause(POLL_INTERVAL);
         }
         return true;
-    }
-
-    private static void pause(Duration duration) {
-        try {
-            Thread.sleep(duration.toMillis());
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new StartFailedException("Startup was interrupted", e);
-        }
     }
 }

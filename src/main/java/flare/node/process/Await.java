@@ -3,6 +3,7 @@ package flare.node.process;
 import flare.StartFailedException;
 import flare.model.FlareException;
 import flare.model.text.Durations;
+import flare.util.Interrupts;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -91,11 +92,6 @@ public final class Await {
     }
 
     public static void pause(Duration duration) {
-        try {
-            Thread.sleep(duration.toMillis());
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new StartFailedException("Startup was interrupted", e);
-        }
+        Interrupts.sleep(duration, e -> new StartFailedException("Startup was interrupted", e));
     }
 }

@@ -16,6 +16,7 @@ import flare.object.CustomerKey;
 import flare.object.MultipartService.CompleteRequest;
 import flare.object.MultipartService.CompletedPart;
 import flare.object.RunningChecksum;
+import flare.util.Hashes;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
@@ -146,7 +147,7 @@ final class MultipartCompletion {
     }
 
     static String etag(List<CompletedPart> parts) {
-        MessageDigest md5 = Digests.newMd5();
+        MessageDigest md5 = Hashes.md5();
         boolean allMd5 =
                 parts.stream().allMatch(part -> MD5.matcher(part.etag()).matches());
         for (CompletedPart part : parts) {

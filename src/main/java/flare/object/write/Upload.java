@@ -21,6 +21,7 @@ import flare.object.common.Failures;
 import flare.object.common.ObjectEnvironment;
 import flare.object.common.ObjectMetrics;
 import flare.telemetry.CrashPoint;
+import flare.util.Hashes;
 import java.security.MessageDigest;
 import java.util.Base64;
 import java.util.List;
@@ -205,7 +206,7 @@ final class Upload {
     private CompletionStage<Stored> storeBuffered(ByteString body) {
         checks.update(body);
         Optional<byte[]> md5 =
-                wantsMd5() ? Optional.of(Digests.newMd5().digest(body.toArrayUnsafe())) : Optional.empty();
+                wantsMd5() ? Optional.of(Hashes.md5().digest(body.toArrayUnsafe())) : Optional.empty();
         return verifyOrAbandon(storeSmall(body, new Digests.Summary(body.size(), md5)));
     }
 

@@ -1,6 +1,7 @@
 package flare.sync.client;
 
 import flare.model.PercentCode;
+import flare.util.Hashes;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.HashMap;
@@ -55,7 +56,7 @@ public record RemoteRequest(String method, String path, String query, Map<String
     /** Sets the body, with the Content-MD5 header that S3 requires for some documents. */
     public RemoteRequest document(String text) {
         byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
-        String md5 = Base64.getEncoder().encodeToString(Md5.start().digest(bytes));
+        String md5 = Base64.getEncoder().encodeToString(Hashes.md5().digest(bytes));
         return new RemoteRequest(method, path, query, headers, bytes).header("content-md5", md5);
     }
 

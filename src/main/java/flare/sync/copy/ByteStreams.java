@@ -2,6 +2,7 @@ package flare.sync.copy;
 
 import flare.sync.client.ByteStream;
 import flare.sync.client.Md5;
+import flare.util.Hashes;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.util.HexFormat;
@@ -24,7 +25,7 @@ public final class ByteStreams {
 
     /** Returns the MD5 hash in hexadecimal, and closes the stream. */
     public static String hash(ByteStream bytes) {
-        MessageDigest digest = Md5.start();
+        MessageDigest digest = Hashes.md5();
         try (bytes) {
             for (ByteBuffer buffer = bytes.next(); buffer != null; buffer = bytes.next()) {
                 digest.update(buffer);

@@ -5,6 +5,7 @@ import flare.model.ChecksumAlgorithm;
 import flare.model.PercentCode;
 import flare.model.VersionLock;
 import flare.sync.client.RemoteException;
+import flare.util.Hashes;
 import java.net.http.HttpHeaders;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
@@ -75,9 +76,7 @@ public record ObjectFields(Map<String, String> values) {
         int hash = 0;
         for (Map.Entry<String, String> field : values.entrySet()) {
             if (field.getKey().equals("content-type") || field.getKey().startsWith("x-amz-meta-")) {
-                CRC32C crc = new CRC32C();
-                crc.update((field.getKey() + ":" + field.getValue()).getBytes(StandardCharsets.UTF_8));
-                hash += (int) crc.getValue();
+                hash += Hashes.crc32c(field.getKey() + ":" + field.getValue());
             }
         }
         return hash;

@@ -2,6 +2,7 @@ package flare.sync.copy;
 
 import flare.model.VersionId;
 import flare.sync.client.Md5;
+import flare.util.Hashes;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 import org.jspecify.annotations.Nullable;
@@ -65,7 +66,7 @@ public record Version(
     String replicaId() {
         return VersionId.fits(id)
                 ? id
-                : HASH_PREFIX + HexFormat.of().formatHex(Md5.start().digest(id.getBytes(StandardCharsets.UTF_8)));
+                : HASH_PREFIX + HexFormat.of().formatHex(Hashes.md5().digest(id.getBytes(StandardCharsets.UTF_8)));
     }
 
     boolean hasHashedId() {

@@ -4,6 +4,7 @@ import flare.model.Checksum;
 import flare.sync.client.ByteStream;
 import flare.sync.client.Md5;
 import flare.sync.client.RemoteException;
+import flare.util.Hashes;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.util.ArrayList;
@@ -118,7 +119,7 @@ final class VersionCopier {
 
     private Fingerprint fingerprint(Source side, String key, Version version) {
         return limits.retries().call(() -> {
-            MessageDigest digest = Md5.start();
+            MessageDigest digest = Hashes.md5();
             try (Content content = side.open(key, version);
                     ByteStream bytes = content.read(0, version.size())) {
                 for (ByteBuffer buffer = bytes.next(); buffer != null; buffer = bytes.next()) {
@@ -266,7 +267,7 @@ final class VersionCopier {
             Content.Properties properties = storable(multipart.content(), layout);
             Sink.Upload upload = sink.startUpload(write, properties);
             try {
-                MessageDigest partHashes = Md5.start();
+                MessageDigest partHashes = Hashes.md5();
                 long offset = 0;
                 for (int i = 0; i < layout.sizes().size(); i++) {
                     long length = layout.sizes().get(i);
@@ -356,7 +357,7 @@ final class VersionCopier {
 
             private final ByteStream bytes;
             private final @Nullable Consumer<byte[]> onHash;
-            private final MessageDigest md5 = Md5.start();
+            private final MessageDigest md5 = Hashes.md5();
 
             MeteredStream(ByteStream bytes, @Nullable Consumer<byte[]> onHash) {
                 this.bytes = bytes;

@@ -28,10 +28,6 @@ public interface DiskSet {
             String device = VolumeIds.diskOf(Volume.withDevice(directory));
             return new Disk(index, directory, volume, device, generation, metadataOnly);
         }
-
-        public Disk(int index, Path directory, String volume, long generation) {
-            this(index, directory, volume, volume, generation, false);
-        }
     }
 
     /** The empty set, for a process without {@code flare.disks}. */

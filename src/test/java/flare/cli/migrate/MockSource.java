@@ -3,6 +3,7 @@ package flare.cli.migrate;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import flare.sync.client.Md5;
+import flare.util.Hashes;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -36,13 +37,13 @@ final class MockSource implements AutoCloseable {
     record Stored(byte[] data, int partBytes) {
         String etag() {
             if (partBytes == 0) {
-                return HexFormat.of().formatHex(Md5.start().digest(data));
+                return HexFormat.of().formatHex(Hashes.md5().digest(data));
             }
-            var hashes = Md5.start();
+            var hashes = Hashes.md5();
             int parts = 0;
             for (int offset = 0; offset < data.length; offset += partBytes, parts++) {
                 int end = Math.min(data.length, offset + partBytes);
-                hashes.update(Md5.start().digest(Arrays.copyOfRange(data, offset, end)));
+                hashes.update(Hashes.md5().digest(Arrays.copyOfRange(data, offset, end)));
             }
             return HexFormat.of().formatHex(hashes.digest()) + "-" + parts;
         }

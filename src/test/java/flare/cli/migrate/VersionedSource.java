@@ -5,6 +5,7 @@ import flare.sync.client.Md5;
 import flare.testing.FakeHttpServer;
 import flare.testing.FakeHttpServer.Request;
 import flare.testing.FakeHttpServer.Response;
+import flare.util.Hashes;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -136,7 +137,7 @@ final class VersionedSource implements AutoCloseable {
     }
 
     private static String md5(String data) {
-        return HexFormat.of().formatHex(Md5.start().digest(data.getBytes(StandardCharsets.UTF_8)));
+        return HexFormat.of().formatHex(Hashes.md5().digest(data.getBytes(StandardCharsets.UTF_8)));
     }
 
     private static String element(String name, Object content) {

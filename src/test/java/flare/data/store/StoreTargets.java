@@ -5,6 +5,7 @@ import flare.data.CorruptChunkException;
 import flare.fuzz.Target;
 import flare.model.BlobId;
 import flare.model.ChunkId;
+import flare.util.Hashes;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
@@ -27,7 +28,7 @@ public final class StoreTargets {
     private static Target chunkFile() {
         ByteBuffer header = new ChunkFile.Header(NODE, CHUNK, 7).encode();
         BlockCrcs table = new BlockCrcs(new int[] {0x1234});
-        int tableCrc = ChunkFile.crc32c(ChunkFile.encodeTable(table));
+        int tableCrc = Hashes.crc32c(ChunkFile.encodeTable(table));
         ByteBuffer footer = new ChunkFile.Footer(100, table.fold(100), tableCrc, 9).encode();
         byte[] seed = ByteBuffer.allocate(ChunkFile.HEADER_BYTES + ChunkFile.FOOTER_BYTES + 4)
                 .put(header)

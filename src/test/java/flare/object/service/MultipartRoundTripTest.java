@@ -37,7 +37,9 @@ import flare.object.ObjectService;
 import flare.object.ObjectService.CopyRequest;
 import flare.object.ObjectService.CopySource;
 import flare.object.ObjectService.VersionRef;
+import flare.object.Requests;
 import flare.object.RunningChecksum;
+import flare.util.Hashes;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
@@ -82,14 +84,14 @@ class MultipartRoundTripTest {
         int[] lengths = {2 * CHUNK_BYTES + 7, 100, 1, CHUNK_BYTES, 4096, 0, 3 * CHUNK_BYTES + 1};
         UploadRef upload = begin(Optional.empty(), Checksum.Type.FULL_OBJECT);
         ByteArrayOutputStream all = new ByteArrayOutputStream();
-        MessageDigest md5s = Digests.newMd5();
+        MessageDigest md5s = Hashes.md5();
         List<CompletedPart> parts = new ArrayList<>();
         for (int i = 0; i < lengths.length; i++) {
             byte[] bytes = randomBytes(i, lengths[i]);
             PartInfo part = put(upload, 2 * i + 1, bytes, BodyChecks.NONE);
             assertThat(part.etag())
-                    .isEqualTo(HexFormat.of().formatHex(Digests.newMd5().digest(bytes)));
-            md5s.update(Digests.newMd5().digest(bytes));
+                    .isEqualTo(HexFormat.of().formatHex(Hashes.md5().digest(bytes)));
+            md5s.update(Hashes.md5().digest(bytes));
             if (lengths[i] > 0) {
                 all.writeBytes(bytes);
             }
@@ -98,7 +100,7 @@ class MultipartRoundTripTest {
         parts.remove(5);
         md5s.reset();
         for (int i : new int[] {0, 1, 2, 3, 4, 6}) {
-            md5s.update(Digests.newMd5().digest(randomBytes(i, lengths[i])));
+            md5s.update(Hashes.md5().digest(randomBytes(i, lengths[i])));
         }
         ObjectInfo info = await(uploads.complete(complete(upload, parts)));
         assertThat(info.etag()).isEqualTo(HexFormat.of().formatHex(md5s.digest()) + "-6");
@@ -178,12 +180,12 @@ class MultipartRoundTripTest {
                         upload, 2, from, sourceInfo -> Optional.empty(), Optional.empty())))
                 .part();
         assertThat(one.etag()).hasSize(34).endsWith("-1");
-        assertThat(two.etag()).isEqualTo(await(flare.service.head(BUCKET, KEY)).etag());
+        assertThat(two.etag()).isEqualTo(await(flare.service.head(Requests.current(BUCKET, KEY))).etag());
         await(uploads.complete(complete(upload, parts(one, two))));
         byte[] expected = new byte[CHUNK_BYTES + source.length];
         System.arraycopy(source, CHUNK_BYTES - 3, expected, 0, CHUNK_BYTES);
         System.arraycopy(source, 0, expected, CHUNK_BYTES, source.length);
-        await(flare.service.delete(BUCKET, KEY, WriteCondition.NONE));
+        await(flare.service.delete(Requests.current(BUCKET, KEY), WriteCondition.NONE, false));
         ObjectKey third = ObjectKey.of("third");
         ObjectService.Copied copied = await(flare.service.copy(new CopyRequest(
                 new CopySource(ID, other, Optional.of(VersionId.NULL), sourceInfo -> {}, Optional.empty()),
@@ -198,7 +200,7 @@ class MultipartRoundTripTest {
                 Optional.empty(),
                 WriteCondition.NONE)));
         assertThat(copied.copy().etag()).isEqualTo(copied.source().etag());
-        assertThat(await(flare.read(await(flare.service.get(BUCKET, third, info -> Optional.empty()))))
+        assertThat(await(flare.read(await(flare.service.get(Requests.current(BUCKET, third), info -> Optional.empty()))))
                         .toArray())
                 .isEqualTo(expected);
     }
@@ -217,14 +219,7 @@ class MultipartRoundTripTest {
             PartInfo one = put(upload, 1, first, checks(algorithm, value(algorithm, first)));
             PartInfo two = put(upload, 2, second, checks(algorithm, value(algorithm, second)));
             assertThat(one.checksum().orElseThrow().value()).isEqualTo(value(algorithm, first));
-            CompleteRequest wrong = new CompleteRequest(
-                    upload,
-                    parts(one, two),
-                    Optional.of(new BodyChecks.Expected(algorithm, "AAAA")),
-                    Optional.empty(),
-                    Optional.empty(),
-                    Optional.empty(),
-                    WriteCondition.NONE);
+            CompleteRequest wrong = new CompleteRequest(upload, parts(one, two), Optional.of(new BodyChecks.Expected(algorithm, "AAAA")), Optional.empty(), Optional.empty(), Optional.empty(), WriteCondition.NONE, Optional.empty(), Optional::empty);
             assertThat(fault(uploads.complete(wrong))).isEqualTo(Fault.BAD_DIGEST);
             ObjectInfo info = await(uploads.complete(complete(upload, parts(one, two))));
             String kept = info.extras().checksum().orElseThrow().value();
@@ -252,14 +247,7 @@ class MultipartRoundTripTest {
             PartInfo[] stored = new PartInfo[contents.size()];
             Arrays.setAll(stored, i -> put(upload, 2 * i + 1, contents.get(i), BodyChecks.NONE));
             put(upload, 2, randomBytes(3, 9), BodyChecks.NONE);
-            Function<String, CompleteRequest> request = value -> new CompleteRequest(
-                    upload,
-                    parts(stored),
-                    Optional.of(new BodyChecks.Expected(crc, value)),
-                    Optional.empty(),
-                    Optional.empty(),
-                    Optional.empty(),
-                    WriteCondition.NONE);
+            Function<String, CompleteRequest> request = value -> new CompleteRequest(upload, parts(stored), Optional.of(new BodyChecks.Expected(crc, value)), Optional.empty(), Optional.empty(), Optional.empty(), WriteCondition.NONE, Optional.empty(), Optional::empty);
 
             assertThat(fault(uploads.complete(request.apply(value(crc, contents.get(0))))))
                     .isEqualTo(Fault.BAD_DIGEST);
@@ -282,14 +270,7 @@ class MultipartRoundTripTest {
         assertThat(fault(uploads.complete(complete(upload, List.of(absent))))).isEqualTo(Fault.INVALID_PART);
         CompletedPart claimed = new CompletedPart(1, one.etag(), Optional.of("AAAA"));
         assertThat(fault(uploads.complete(complete(upload, List.of(claimed))))).isEqualTo(Fault.INVALID_PART);
-        assertThat(fault(uploads.complete(new CompleteRequest(
-                        upload,
-                        parts(one),
-                        Optional.empty(),
-                        Optional.empty(),
-                        Optional.of(1L),
-                        Optional.empty(),
-                        WriteCondition.NONE))))
+        assertThat(fault(uploads.complete(new CompleteRequest(upload, parts(one), Optional.empty(), Optional.empty(), Optional.of(1L), Optional.empty(), WriteCondition.NONE, Optional.empty(), Optional::empty))))
                 .isEqualTo(Fault.INVALID_REQUEST);
         assertThat(fault(uploads.putPart(request(upload, 0, new byte[1], BodyChecks.NONE), body(new byte[1]))))
                 .isEqualTo(Fault.INVALID_ARGUMENT);
@@ -397,13 +378,6 @@ class MultipartRoundTripTest {
     }
 
     private static CompleteRequest complete(UploadRef upload, List<CompletedPart> parts) {
-        return new CompleteRequest(
-                upload,
-                parts,
-                Optional.empty(),
-                Optional.empty(),
-                Optional.empty(),
-                Optional.empty(),
-                WriteCondition.NONE);
+        return new CompleteRequest(upload, parts, Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), WriteCondition.NONE, Optional.empty(), Optional::empty);
     }
 }

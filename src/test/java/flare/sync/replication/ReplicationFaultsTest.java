@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import flare.sync.client.Md5;
 import flare.sync.client.RemoteResponse;
+import flare.util.Hashes;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.HashSet;
@@ -311,7 +312,7 @@ class ReplicationFaultsTest extends TwoSitesFixture {
                 prefix + "key",
                 Base64.getEncoder().encodeToString(key),
                 prefix + "key-md5",
-                Base64.getEncoder().encodeToString(Md5.start().digest(key)));
+                Base64.getEncoder().encodeToString(Hashes.md5().digest(key)));
         eventually(() -> assertThat(report()).contains("SSE-C"));
         run(0, "wait", "--ignore-failed --timeout 5s");
         assertThat(run(1, "verify", "")).contains("1 missing");

@@ -15,6 +15,7 @@ import flare.model.NodeState;
 import flare.model.layout.ChunkRecord;
 import flare.model.layout.Stripe;
 import flare.model.text.Plurals;
+import flare.util.Interrupts;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -403,17 +404,8 @@ public final class DiskFsck {
                 if (e.fault() != Fault.UNAVAILABLE || tries == MAX_ATTEMPTS) {
                     throw e;
                 }
-                pause(e);
+                Interrupts.sleep(PAUSE, interrupt -> e);
             }
-        }
-    }
-
-    private static void pause(FlareException why) {
-        try {
-            Thread.sleep(PAUSE.toMillis());
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw why;
         }
     }
 }

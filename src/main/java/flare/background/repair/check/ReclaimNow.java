@@ -12,6 +12,7 @@ import flare.metadata.RecodeBackups;
 import flare.model.FlareException;
 import flare.model.NodeState;
 import flare.model.text.Plurals;
+import flare.util.Interrupts;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -184,11 +185,6 @@ public final class ReclaimNow {
     }
 
     public static void sleep(Duration pause) {
-        try {
-            Thread.sleep(pause.toMillis());
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IllegalStateException("interrupted", e);
-        }
+        Interrupts.sleep(pause, e -> new IllegalStateException("interrupted", e));
     }
 }
