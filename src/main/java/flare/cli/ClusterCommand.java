@@ -170,9 +170,7 @@ final class ClusterCommand extends CommandGroup {
         }
     }
 
-    @Command(
-            name = "up",
-            description = "Create or resume the cluster in DIR, and wait until it is ready.")
+    @Command(name = "up", description = "Create or resume the cluster in DIR, and wait until it is ready.")
     int up(
             @Mixin CommonOptions common,
             @Mixin PlanOptions options,
@@ -209,9 +207,7 @@ final class ClusterCommand extends CommandGroup {
         return options.applyTo(plan);
     }
 
-    @Command(
-            name = "status",
-            description = "Show the nodes. Exit with status 1 unless all are ready.")
+    @Command(name = "status", description = "Show the nodes. Exit with status 1 unless all are ready.")
     int status(@Mixin CommonOptions common) {
         return execute(() -> show(common, LocalCluster.in(common.directory)));
     }
@@ -227,9 +223,7 @@ final class ClusterCommand extends CommandGroup {
         });
     }
 
-    @Command(
-            name = "start",
-            description = "Start stopped nodes and wait until they are ready.")
+    @Command(name = "start", description = "Start stopped nodes and wait until they are ready.")
     int start(
             @Mixin CommonOptions common,
             @Parameters(paramLabel = "NODE", arity = "1..*", description = NODES) List<String> nodes,
@@ -275,9 +269,7 @@ final class ClusterCommand extends CommandGroup {
         });
     }
 
-    @Command(
-            name = "down",
-            description = "Stop all nodes gracefully and keep their data.")
+    @Command(name = "down", description = "Stop all nodes gracefully and keep their data.")
     int down(@Mixin CommonOptions common) {
         return execute(() -> {
             int stopped = LocalCluster.in(common.directory).down();

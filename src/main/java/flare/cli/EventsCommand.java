@@ -61,23 +61,17 @@ final class EventsCommand extends CommandGroup {
         }
     }
 
-    @Command(
-            name = "status",
-            description = "Show the backlog, lag and errors of each bucket and target.")
+    @Command(name = "status", description = "Show the backlog, lag and errors of each bucket and target.")
     void status(@Mixin AdminConnection server, @Mixin Selection selection) {
         server.get(PATH + selection.toQuery(), EventStatus.class, EventsCommand::print);
     }
 
-    @Command(
-            name = "pause",
-            description = "Stop sending events. They are kept until the change log is full.")
+    @Command(name = "pause", description = "Stop sending events. They are kept until the change log is full.")
     void pause(@Mixin AdminConnection server, @Mixin Selection selection) {
         post(server, "/pause" + selection.toQuery());
     }
 
-    @Command(
-            name = "resume",
-            description = "Resume sending events, starting with the backlog.")
+    @Command(name = "resume", description = "Resume sending events, starting with the backlog.")
     void resume(@Mixin AdminConnection server, @Mixin Selection selection) {
         post(server, "/resume" + selection.toQuery());
     }
@@ -87,9 +81,7 @@ final class EventsCommand extends CommandGroup {
         post(server, "/acknowledge" + selection.toQuery());
     }
 
-    @Command(
-            name = "skip",
-            description = "Discard an event that the target refuses, or the whole backlog.")
+    @Command(name = "skip", description = "Discard an event that the target refuses, or the whole backlog.")
     void skip(
             @Mixin AdminConnection server,
             @Mixin SingleSelection selection,

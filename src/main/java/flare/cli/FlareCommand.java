@@ -68,11 +68,22 @@ public final class FlareCommand implements Runnable {
     @SuppressWarnings("NullAway.Init") // set by picocli
     private CommandSpec spec;
 
-    // Every subcommand inherits these two options. The order puts them first in the help of a command that is not sorted.
-    @Option(names = {"-h", "--help"}, usageHelp = true, scope = ScopeType.INHERIT, order = -3, description = "Show this help message and exit.")
+    // Every subcommand inherits these two options. The order puts them first in the help of a command that is not
+    // sorted.
+    @Option(
+            names = {"-h", "--help"},
+            usageHelp = true,
+            scope = ScopeType.INHERIT,
+            order = -3,
+            description = "Show this help message and exit.")
     boolean help;
 
-    @Option(names = {"-V", "--version"}, versionHelp = true, scope = ScopeType.INHERIT, order = -2, description = "Print version information and exit.")
+    @Option(
+            names = {"-V", "--version"},
+            versionHelp = true,
+            scope = ScopeType.INHERIT,
+            order = -2,
+            description = "Print version information and exit.")
     boolean version;
 
     private FlareCommand() {}

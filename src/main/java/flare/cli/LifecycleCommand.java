@@ -22,16 +22,12 @@ final class LifecycleCommand extends CommandGroup {
 
     private static final String PATH = "/admin/lifecycle";
 
-    @Command(
-            name = "status",
-            description = "Show the pending buckets and the results of the last run.")
+    @Command(name = "status", description = "Show the pending buckets and the results of the last run.")
     void status(@Mixin AdminConnection server) {
         server.get(PATH, LifecycleReport.class, LifecycleCommand::print);
     }
 
-    @Command(
-            name = "pause",
-            description = "Pause expiration in all buckets. The pause persists across restarts.")
+    @Command(name = "pause", description = "Pause expiration in all buckets. The pause persists across restarts.")
     void pause(@Mixin AdminConnection server) {
         server.post(PATH + "/pause", LifecycleReport.class, LifecycleCommand::print);
     }

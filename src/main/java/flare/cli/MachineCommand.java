@@ -34,9 +34,7 @@ final class MachineCommand extends CommandGroup {
 
     record MachineStatus(String name, long disks, long usableDisks, long bytes, long voters) {}
 
-    @Command(
-            name = "list",
-            description = "List the machines with their disks and votes.")
+    @Command(name = "list", description = "List the machines with their disks and votes.")
     void list(@Mixin AdminConnection server) {
         List<MachineStatus> machines = summarize(
                 List.of(server.fetch("/admin/nodes", NodeStatus[].class)), server.fetch(RAFT, RaftPeerStatus[].class));

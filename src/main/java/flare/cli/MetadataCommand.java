@@ -192,9 +192,7 @@ final class MetadataCommand extends CommandGroup {
         }
     }
 
-    @Command(
-            name = "verify",
-            description = "Verify a backup and show its summary, without contacting a server.")
+    @Command(name = "verify", description = "Verify a backup and show its summary, without contacting a server.")
     void verify(
             @Option(names = "--json", description = "Print the output as JSON.") boolean json,
             @Parameters(paramLabel = "FILE", description = "Backup file, or - for standard input.") String file) {

@@ -47,9 +47,7 @@ final class NodeCommand extends CommandGroup {
         server.get("/admin/nodes", NodeStatus[].class, (nodes, out) -> Text.nodes(out, Arrays.asList(nodes)));
     }
 
-    @Command(
-            name = "add",
-            description = "Add a running data node to the cluster and rebalance data onto it.")
+    @Command(name = "add", description = "Add a running data node to the cluster and rebalance data onto it.")
     void add(
             @Mixin AdminConnection server,
             @Parameters(paramLabel = "URL", description = "URL of the node's data port, such as http://10.0.0.7:9000.")
@@ -75,9 +73,7 @@ final class NodeCommand extends CommandGroup {
                         "Node " + node.id() + " at " + node.url() + " is " + node.state() + describePlacement(node)));
     }
 
-    @Command(
-            name = "set",
-            description = "Change a node's zone or weight and rebalance accordingly.")
+    @Command(name = "set", description = "Change a node's zone or weight and rebalance accordingly.")
     void set(
             @Mixin AdminConnection server,
             @Parameters(paramLabel = "ID", description = NUMBER) int id,

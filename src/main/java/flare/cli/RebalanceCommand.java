@@ -30,9 +30,7 @@ final class RebalanceCommand extends CommandGroup {
 
     private static final String PATH = "/admin/rebalance";
 
-    @Command(
-            name = "status",
-            description = "Show each node's data and its target share.")
+    @Command(name = "status", description = "Show each node's data and its target share.")
     void status(@Mixin AdminConnection server) {
         server.get(PATH, RebalanceReport.class, RebalanceCommand::print);
     }
@@ -54,9 +52,7 @@ final class RebalanceCommand extends CommandGroup {
         return ended.state() == State.BALANCED ? 0 : ExitCode.FAILURE;
     }
 
-    @Command(
-            name = "cancel",
-            description = "Stop rebalancing until it is started again, even if nodes change.")
+    @Command(name = "cancel", description = "Stop rebalancing until it is started again, even if nodes change.")
     void cancel(@Mixin AdminConnection server) {
         server.post(PATH + "/cancel", RebalanceReport.class, RebalanceCommand::print);
     }

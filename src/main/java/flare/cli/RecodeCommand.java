@@ -61,9 +61,7 @@ final class RecodeCommand extends CommandGroup {
         return ended.state().equals("done") && ended.skippedBlobs() == 0 ? 0 : ExitCode.FAILURE;
     }
 
-    @Command(
-            name = "cancel",
-            description = "Stop recoding. Objects that were already recoded stay that way.")
+    @Command(name = "cancel", description = "Stop recoding. Objects that were already recoded stay that way.")
     void cancel(@Mixin AdminConnection server) {
         server.post(PATH + "/cancel", RecodeStatus.class, RecodeCommand::print);
     }

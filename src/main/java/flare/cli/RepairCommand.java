@@ -23,9 +23,7 @@ final class RepairCommand extends CommandGroup {
 
     private static final String PATH = "/admin/repair";
 
-    @Command(
-            name = "status",
-            description = "Show the remaining work and the progress of each worker.")
+    @Command(name = "status", description = "Show the remaining work and the progress of each worker.")
     void status(@Mixin AdminConnection server) {
         server.get(PATH, RepairStatus.class, RepairCommand::print);
     }

@@ -36,9 +36,7 @@ final class ScrubCommand extends CommandGroup {
         return exitStatus(server.get(PATH, ScrubReport.class, ScrubCommand::print));
     }
 
-    @Command(
-            name = "start",
-            description = "Start a new pass now, even if a pass is running or scrubbing is paused.")
+    @Command(name = "start", description = "Start a new pass now, even if a pass is running or scrubbing is paused.")
     int start(
             @Mixin AdminConnection server,
             @Option(
@@ -65,9 +63,7 @@ final class ScrubCommand extends CommandGroup {
         return isWhole && ended.state() != State.PAUSED ? exitStatus(ended) : ExitCode.FAILURE;
     }
 
-    @Command(
-            name = "pause",
-            description = "Pause scrubbing until 'resume' or 'start'.")
+    @Command(name = "pause", description = "Pause scrubbing until 'resume' or 'start'.")
     void pause(@Mixin AdminConnection server) {
         post(server, "pause");
     }

@@ -72,9 +72,7 @@ final class UploadsCommand extends CommandGroup {
         }
     }
 
-    @Command(
-            name = "abort",
-            description = "Abort one upload or all uploads older than AGE, and delete their parts.")
+    @Command(name = "abort", description = "Abort one upload or all uploads older than AGE, and delete their parts.")
     void abort(
             @Mixin AdminConnection server,
             @Parameters(

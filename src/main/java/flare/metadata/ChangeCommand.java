@@ -179,10 +179,6 @@ public sealed interface ChangeCommand<R> extends Command.Changes<R> {
                 String lastError) {
             this(id, rulesRevision, cursor, scan, putItems, removeItems, lastError, "", false);
         }
-
-        public Progress(SubscriptionId id, long rulesRevision, long cursor) {
-            this(id, rulesRevision, cursor, Optional.empty(), List.of(), List.of(), "");
-        }
     }
 
     /**

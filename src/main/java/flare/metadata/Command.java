@@ -300,31 +300,7 @@ public sealed interface Command<R> {
             NewContent content,
             WriteCondition condition,
             Optional<Replica> replica)
-            implements Command<ObjectInfo> {
-
-        public PutObject(
-                BucketId bucket,
-                ObjectKey key,
-                long size,
-                String etag,
-                ObjectAttributes attributes,
-                ObjectExtras extras,
-                NewContent content,
-                WriteCondition condition) {
-            this(bucket, key, size, etag, attributes, extras, content, condition, Optional.empty());
-        }
-
-        public PutObject(
-                BucketId bucket,
-                ObjectKey key,
-                long size,
-                String etag,
-                ObjectAttributes attributes,
-                NewContent content,
-                WriteCondition condition) {
-            this(bucket, key, size, etag, attributes, ObjectExtras.NONE, content, condition);
-        }
-    }
+            implements Command<ObjectInfo> {}
 
     /**
      * Stores a new version that shares the extents of an existing one, so no data is moved (invariant I2). Fails with
@@ -347,33 +323,6 @@ public sealed interface Command<R> {
 
         public CopyObject {
             tags = tags.map(TreeMap::new);
-        }
-
-        /**
-         * Creates a command that sets no object lock on the new version. The bucket's default retention still applies.
-         */
-        public CopyObject(
-                CopySource source,
-                BucketId bucket,
-                ObjectKey key,
-                Optional<ObjectAttributes> attributes,
-                Optional<Map<String, String>> tags,
-                Optional<Checksum> checksum,
-                Optional<String> owner,
-                Optional<String> acl,
-                WriteCondition condition) {
-            this(
-                    source,
-                    bucket,
-                    key,
-                    attributes,
-                    tags,
-                    checksum,
-                    owner,
-                    acl,
-                    VersionLock.NONE,
-                    Optional.empty(),
-                    condition);
         }
     }
 
@@ -547,16 +496,6 @@ public sealed interface Command<R> {
         public CopyPart {
             keys = List.copyOf(keys);
         }
-
-        public CopyPart(
-                UploadRef upload,
-                int number,
-                CopySource source,
-                ByteRange range,
-                Optional<String> etag,
-                Optional<Checksum> checksum) {
-            this(upload, number, source, range, etag, checksum, List.of());
-        }
     }
 
     /**
@@ -577,15 +516,6 @@ public sealed interface Command<R> {
         public CompleteUpload {
             parts = List.copyOf(parts);
         }
-
-        public CompleteUpload(
-                UploadRef upload,
-                List<PartRef> parts,
-                String etag,
-                Optional<Checksum> checksum,
-                WriteCondition condition) {
-            this(upload, parts, etag, checksum, condition, Optional.empty());
-        }
     }
 
     /** A part number and the internal version of the part that the caller validated. */
@@ -604,10 +534,6 @@ public sealed interface Command<R> {
             implements Command<Done> {
         public ExpireUploads {
             uploads = List.copyOf(uploads);
-        }
-
-        public ExpireUploads(List<UploadId> uploads, long createdBeforeMillis, long term) {
-            this(uploads, createdBeforeMillis, term, 0);
         }
     }
 

@@ -41,11 +41,7 @@ public sealed interface HistoryQuery<R> extends Query.History<R> {
     /** Lists the keys that differ from their state at the point. {@code after} is empty for the first page. */
     record PreviewRestore(
             BucketId bucket, long point, KeySelection keys, boolean deleteNewer, byte[] after, EncryptionRules rules)
-            implements HistoryQuery<PreviewPage> {
-        public PreviewRestore(BucketId bucket, long point, KeySelection keys, boolean deleteNewer, byte[] after) {
-            this(bucket, point, keys, deleteNewer, after, EncryptionRules.BUCKET);
-        }
-    }
+            implements HistoryQuery<PreviewPage> {}
 
     /** Lists the keys of a fork at the point, or of the present objects. {@code after} is empty for the first page. */
     record PreviewFork(BucketId bucket, Optional<Long> point, KeySelection keys, byte[] after, EncryptionRules rules)

@@ -556,13 +556,7 @@ public sealed interface Query<R> {
      * @param wanted the wanted number of copies, or 0 if the chunk is no longer in use
      * @param rank the number of node failures that can destroy the chunk or its stripe. The lowest rank is listed first.
      */
-    record RepairItem(ChunkRecord chunk, int wanted, int rank) {
-
-        /** Creates the item of a replicated chunk, whose rank is its number of copies. */
-        public RepairItem(ChunkRecord chunk, int wanted) {
-            this(chunk, wanted, chunk.nodes().size());
-        }
-    }
+    record RepairItem(ChunkRecord chunk, int wanted, int rank) {}
 
     /**
      * The totals of erasure coded blobs. The maps omit entries whose total is 0.
@@ -633,18 +627,5 @@ public sealed interface Query<R> {
             long olderBytes,
             long uploads,
             long uploadBytes,
-            Quota quota) {
-
-        public BucketSpace(
-                BucketName name,
-                String owner,
-                long objects,
-                long bytes,
-                long olderVersions,
-                long olderBytes,
-                long uploads,
-                long uploadBytes) {
-            this(name, owner, objects, bytes, olderVersions, olderBytes, uploads, uploadBytes, Quota.NONE);
-        }
-    }
+            Quota quota) {}
 }

@@ -55,10 +55,6 @@ public interface BucketService {
     CompletionStage<BucketId> create(
             BucketName name, String owner, Map<DocumentKind, Document> documents, boolean objectLock);
 
-    default CompletionStage<BucketId> create(BucketName name, String owner, Map<DocumentKind, Document> documents) {
-        return create(name, owner, documents, false);
-    }
-
     /** Deletes a bucket and aborts its uploads. Fails with BUCKET_NOT_EMPTY if it has a version or a delete marker. */
     CompletionStage<Void> delete(BucketId bucket);
 

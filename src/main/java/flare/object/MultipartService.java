@@ -126,19 +126,7 @@ public interface MultipartService {
             Optional<CustomerKey> customerKey,
             WriteCondition condition,
             Optional<Replica> replica,
-            Supplier<Optional<Cause>> cause) {
-
-        public CompleteRequest(
-                UploadRef upload,
-                List<CompletedPart> parts,
-                Optional<BodyChecks.Expected> checksum,
-                Optional<Checksum.Type> type,
-                Optional<Long> size,
-                Optional<CustomerKey> customerKey,
-                WriteCondition condition) {
-            this(upload, parts, checksum, type, size, customerKey, condition, Optional.empty(), Optional::empty);
-        }
-    }
+            Supplier<Optional<Cause>> cause) {}
 
     record PartsPage(UploadInfo upload, List<PartInfo> parts, boolean truncated) {}
 

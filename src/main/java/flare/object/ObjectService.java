@@ -2,7 +2,6 @@ package flare.object;
 
 import flare.model.BucketId;
 import flare.model.BucketInfo;
-import flare.model.BucketName;
 import flare.model.BucketRef;
 import flare.model.ByteRange;
 import flare.model.ChecksumAlgorithm;
@@ -62,11 +61,6 @@ public interface ObjectService {
      */
     CompletionStage<ObjectRead> get(VersionRef object, Function<ObjectInfo, Optional<ByteRange>> range);
 
-    default CompletionStage<ObjectRead> get(
-            BucketName bucket, ObjectKey key, Function<ObjectInfo, Optional<ByteRange>> range) {
-        return get(new VersionRef(BucketRef.named(bucket), key, Optional.empty()), range);
-    }
-
     /**
      * Opens one part of an object, like {@link #get}. An object that was not uploaded in parts is treated as a single
      * part with number 1. Fails with NO_SUCH_PART if the part does not exist.
@@ -77,10 +71,6 @@ public interface ObjectService {
 
     /** Returns an object's metadata. Fails with the same errors as {@link #get}. */
     CompletionStage<ObjectInfo> head(VersionRef object);
-
-    default CompletionStage<ObjectInfo> head(BucketName bucket, ObjectKey key) {
-        return head(new VersionRef(BucketRef.named(bucket), key, Optional.empty()));
-    }
 
     /** Lists an object's parts after the given part number, in order. Fails with the same errors as {@link #get}. */
     CompletionStage<PartsPage> parts(VersionRef object, int after, int limit);
@@ -99,12 +89,6 @@ public interface ObjectService {
     /** Deletes a key for another site's replication. A new delete marker stores the stamp of the original deletion. */
     CompletionStage<Deletion> deleteWithStamp(
             BucketRef bucket, ObjectKey key, WriteCondition condition, String sourceStamp);
-
-    /** Deletes a key, and completes with true if it existed. */
-    default CompletionStage<Boolean> delete(BucketName bucket, ObjectKey key, WriteCondition condition) {
-        return delete(new VersionRef(BucketRef.named(bucket), key, Optional.empty()), condition)
-                .thenApply(Deletion::removed);
-    }
 
     /**
      * Copies a version. The copy shares the source's stored data, unless that data must be encrypted first. Fails with
@@ -210,28 +194,6 @@ public interface ObjectService {
                 Optional<Encryption> encryption,
                 WriteCondition condition) {
             this(bucket, key, length, contentMd5, attributes, extras, checks, encryption, condition, Optional.empty());
-        }
-
-        public PutRequest(
-                BucketRef bucket,
-                ObjectKey key,
-                Optional<Long> length,
-                Optional<byte[]> contentMd5,
-                ObjectAttributes attributes,
-                ObjectExtras extras,
-                BodyChecks checks,
-                WriteCondition condition) {
-            this(bucket, key, length, contentMd5, attributes, extras, checks, Optional.empty(), condition);
-        }
-
-        public PutRequest(
-                BucketRef bucket,
-                ObjectKey key,
-                Optional<Long> length,
-                Optional<byte[]> contentMd5,
-                ObjectAttributes attributes,
-                WriteCondition condition) {
-            this(bucket, key, length, contentMd5, attributes, ObjectExtras.NONE, BodyChecks.NONE, condition);
         }
 
         public PutRequest with(WrappedKey wrapped) {

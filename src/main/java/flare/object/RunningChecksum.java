@@ -8,7 +8,6 @@ import flare.model.ChecksumAlgorithm;
 import flare.util.Hashes;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;

@@ -20,8 +20,6 @@ import flare.s3.wire.XmlWriter;
 import flare.util.Hashes;
 import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -198,7 +196,9 @@ public final class LocalClient {
         // S3 requires Content-MD5 for some documents.
         HttpRequest request = template.withMethod(method)
                 .withEntity(HttpEntities.create(body))
-                .addHeader(RawHeader.create("Content-MD5", Base64.getEncoder().encodeToString(Hashes.md5().digest(body))));
+                .addHeader(RawHeader.create(
+                        "Content-MD5",
+                        Base64.getEncoder().encodeToString(Hashes.md5().digest(body))));
         return call(request, "/" + bucket + "?" + subresource)
                 .thenCompose(response -> response.entity().toStrict(READ_TIMEOUT.toMillis(), system))
                 .thenApply(entity -> entity.getData().utf8String());

@@ -311,7 +311,8 @@ class SurvivalTest {
     private static Query.RepairItem queued(int copies, int wanted) {
         List<NodeId> nodes =
                 IntStream.rangeClosed(1, copies).mapToObj(NodeId::new).toList();
-        return new Query.RepairItem(new ChunkRecord(new ChunkId(new BlobId(1, 1), 0), 10, 0, nodes), wanted);
+        return new Query.RepairItem(
+                new ChunkRecord(new ChunkId(new BlobId(1, 1), 0), 10, 0, nodes), wanted, nodes.size());
     }
 
     private static String summary(Records records, List<NodeStatus> nodes, List<Peer> peers) {

@@ -62,8 +62,7 @@ final class InMemoryMetadataTest {
     }
 
     private void put(ObjectKey key, long size, Command.NewContent content) {
-        metadata.submit(new Command.PutObject(
-                        BUCKET, key, size, "e", ObjectAttributes.NONE, content, WriteCondition.NONE))
+        metadata.submit(Commands.putObject(BUCKET, key, size, "e", ObjectAttributes.NONE, content, WriteCondition.NONE))
                 .toCompletableFuture()
                 .join();
     }

@@ -84,7 +84,7 @@ class BlobOutcomesTest {
     void preconditionFailureAtCommitAbandonsBlob() {
         try (ObjectFixture flare = ObjectFixture.of(system, 1, 1)) {
             CompletableFuture<ByteString> lastPiece = new CompletableFuture<>();
-            PutRequest request = new PutRequest(
+            PutRequest request = Requests.put(
                     BucketRef.named(BUCKET),
                     KEY,
                     Optional.empty(),
@@ -159,7 +159,7 @@ class BlobOutcomesTest {
                 List.of(new IllegalStateException("a bug"), new FlareException(Fault.UNAVAILABLE, "no leader"))) {
             try (ObjectFixture flare = ObjectFixture.of(system, 1, 1)) {
                 BucketId first = await(flare.metadata.submit(new Command.CreateBucket(NAME)));
-                PutRequest request = new PutRequest(
+                PutRequest request = Requests.put(
                         BucketRef.named(NAME),
                         KEY,
                         Optional.of((long) BYTES.length),

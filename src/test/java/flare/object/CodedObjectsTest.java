@@ -219,6 +219,8 @@ class CodedObjectsTest extends StripeFixture {
                         Optional.empty(),
                         Optional.empty(),
                         Optional.empty(),
-                        WriteCondition.NONE)));
+                        WriteCondition.NONE,
+                        Optional.empty(),
+                        Optional::empty)));
     }
 }

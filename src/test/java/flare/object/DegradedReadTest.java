@@ -41,7 +41,7 @@ class DegradedReadTest extends StripeFixture {
     private static final Optional<ByteRange> FIRST_SHARD = Optional.of(new ByteRange(0, CHUNK_BYTES));
 
     private static Fault faultOfGet(ObjectFixture flare, Optional<ByteRange> range) {
-        return fault(flare.service.get(BUCKET, KEY, info -> range));
+        return fault(flare.service.get(Requests.current(BUCKET, KEY), info -> range));
     }
 
     @Test
@@ -239,7 +239,7 @@ class DegradedReadTest extends StripeFixture {
         flare.node(2).stallReadAt = 0;
         flare.node(1).opensAfter = new CompletableFuture<>();
         List<CompletionStage<ObjectRead>> reads = IntStream.range(0, 4)
-                .mapToObj(read -> flare.service.get(BUCKET, KEY, info -> FIRST_SHARD))
+                .mapToObj(read -> flare.service.get(Requests.current(BUCKET, KEY), info -> FIRST_SHARD))
                 .toList();
         await().until(() ->
                 flare.meters.counter("flare.read.hedges", "outcome", "refused").count() == 1);

@@ -38,7 +38,7 @@ class FrozenMachineTest extends StripeFixture {
         }
         List<CompletionStage<ByteString>> reads = IntStream.range(0, 6)
                 .mapToObj(read -> flare.service
-                        .get(BUCKET, KEY, info -> Optional.of(new ByteRange(0, CHUNK_BYTES)))
+                        .get(Requests.current(BUCKET, KEY), info -> Optional.of(new ByteRange(0, CHUNK_BYTES)))
                         .thenCompose(flare::read))
                 .toList();
         if (probesNotice) {

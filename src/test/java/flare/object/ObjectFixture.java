@@ -322,7 +322,7 @@ public final class ObjectFixture implements AutoCloseable {
     }
 
     public static PutRequest request(long length) {
-        return new PutRequest(
+        return Requests.put(
                 BucketRef.named(BUCKET),
                 KEY,
                 length < 0 ? Optional.empty() : Optional.of(length),
@@ -336,7 +336,7 @@ public final class ObjectFixture implements AutoCloseable {
     }
 
     ObjectRead open(Optional<ByteRange> range) {
-        return await(service.get(BUCKET, KEY, info -> range));
+        return await(service.get(Requests.current(BUCKET, KEY), info -> range));
     }
 
     public byte[] get() {
@@ -387,7 +387,7 @@ public final class ObjectFixture implements AutoCloseable {
                                 record.id().equals(chunk) && record.nodes().contains(node));
             }
         }
-        assertThat(service.head(BUCKET, KEY))
+        assertThat(service.head(Requests.current(BUCKET, KEY)))
                 .as("no object")
                 .failsWithin(LIMIT)
                 .withThrowableOfType(ExecutionException.class);

@@ -69,11 +69,11 @@ class OpenReadsTest extends ReadFixture {
     @Test
     void errorFromRangeFunctionPropagatesAndReleasesResources() {
         ObjectFixture flare = stored(1, 1);
-        assertThat(fault(flare.service.get(BUCKET, KEY, info -> {
+        assertThat(fault(flare.service.get(Requests.current(BUCKET, KEY), info -> {
                     throw new FlareException(Fault.NOT_MODIFIED, "same");
                 })))
                 .isEqualTo(Fault.NOT_MODIFIED);
-        assertThat(fault(flare.service.get(BUCKET, ObjectKey.of("none"), info -> Optional.empty())))
+        assertThat(fault(flare.service.get(Requests.current(BUCKET, ObjectKey.of("none")), info -> Optional.empty())))
                 .isEqualTo(Fault.NO_SUCH_KEY);
     }
 

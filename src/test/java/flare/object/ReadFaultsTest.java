@@ -49,7 +49,8 @@ class ReadFaultsTest extends ReadFixture {
 
     private static Seen see(ObjectFixture flare) {
         List<ByteString> got = new ArrayList<>();
-        CompletionStage<ObjectRead> opening = flare.service.get(BUCKET, KEY, info -> Optional.empty());
+        CompletionStage<ObjectRead> opening =
+                flare.service.get(Requests.current(BUCKET, KEY), info -> Optional.empty());
         FlareException failure = catchThrowableOfType(
                 FlareException.class,
                 () -> await(await(opening).bytes().runWith(Sink.foreach(got::add), flare.system)));
@@ -221,10 +222,10 @@ class ReadFaultsTest extends ReadFixture {
         ObjectFixture flare = stored(2, 2);
         ChunkId first = chunks(flare).get(0).id();
         flare.nodes.forEach(node -> node.flip(first, 5));
-        assertThat(fault(flare.service.get(BUCKET, KEY, info -> Optional.empty())))
+        assertThat(fault(flare.service.get(Requests.current(BUCKET, KEY), info -> Optional.empty())))
                 .isEqualTo(Fault.DATA_DAMAGED);
         flare.nodes.forEach(node -> node.down = true);
-        assertThat(fault(flare.service.get(BUCKET, KEY, info -> Optional.empty())))
+        assertThat(fault(flare.service.get(Requests.current(BUCKET, KEY), info -> Optional.empty())))
                 .isEqualTo(Fault.UNAVAILABLE);
     }
 }

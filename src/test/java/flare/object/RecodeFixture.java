@@ -11,6 +11,7 @@ import flare.data.health.DiskSpace;
 import flare.data.health.NodeView;
 import flare.data.health.Probe;
 import flare.metadata.Command;
+import flare.metadata.Commands;
 import flare.metadata.Query;
 import flare.metadata.RecodeProgress;
 import flare.metadata.Referent;
@@ -227,7 +228,7 @@ abstract class RecodeFixture {
     void copy(String from, String to) {
         Command.CopySource source = new Command.CopySource(
                 BUCKET_ID, ObjectKey.of(from), Optional.empty(), head(from).version());
-        metadata.submit(new Command.CopyObject(
+        metadata.submit(Commands.copyObject(
                 source,
                 BUCKET_ID,
                 ObjectKey.of(to),
@@ -240,7 +241,7 @@ abstract class RecodeFixture {
     }
 
     void delete(String key) {
-        await(service.delete(ObjectFixture.BUCKET, ObjectKey.of(key), WriteCondition.NONE));
+        await(service.delete(Requests.current(ObjectFixture.BUCKET, ObjectKey.of(key)), WriteCondition.NONE, false));
     }
 
     ObjectInfo head(String key) {
@@ -284,7 +285,8 @@ abstract class RecodeFixture {
     void copyPart(UploadRef upload, int number, String from, ByteRange range) {
         Command.CopySource source = new Command.CopySource(
                 BUCKET_ID, ObjectKey.of(from), Optional.empty(), head(from).version());
-        metadata.submit(new Command.CopyPart(upload, number, source, range, Optional.empty(), Optional.empty()));
+        metadata.submit(
+                new Command.CopyPart(upload, number, source, range, Optional.empty(), Optional.empty(), List.of()));
     }
 
     void complete(UploadRef upload) {
@@ -292,7 +294,7 @@ abstract class RecodeFixture {
                 .map(part -> new Command.PartRef(part.number(), part.version()))
                 .toList();
         metadata.submit(new Command.CompleteUpload(
-                upload, parts, "etag-" + parts.size(), Optional.empty(), WriteCondition.NONE));
+                upload, parts, "etag-" + parts.size(), Optional.empty(), WriteCondition.NONE, Optional.empty()));
     }
 
     ObjectService.ObjectRead open(String key, Optional<CustomerKey> customerKey, Optional<ByteRange> range) {

@@ -7,6 +7,7 @@ import flare.background.worker.Worker;
 import flare.data.health.DiskSpace;
 import flare.metadata.ClusterSettings;
 import flare.metadata.Command;
+import flare.metadata.Commands;
 import flare.metadata.Query;
 import flare.metadata.RecodeProgress;
 import flare.metadata.RecodeProgress.Obstacle;
@@ -153,7 +154,7 @@ class RecodeTest extends RecodeFixture {
         flare.withCoding(SCHEME);
         before(command, () -> {
             copy("old", "renamed");
-            metadata.submit(new Command.PutObject(
+            metadata.submit(Commands.putObject(
                     BUCKET_ID,
                     ObjectKey.of("old"),
                     1,

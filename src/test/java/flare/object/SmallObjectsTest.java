@@ -160,7 +160,7 @@ class SmallObjectsTest extends ReadFixture {
         flare.nodes.forEach(node -> node.returnsBuffered = true);
         await(storeAtOnce(flare, SMALL));
         flare.nodes.forEach(node -> node.flip(onlyChunk(flare).id(), 70_000));
-        assertThat(fault(flare.service.get(ObjectFixture.BUCKET, KEY, info -> Optional.empty())))
+        assertThat(fault(flare.service.get(Requests.current(ObjectFixture.BUCKET, KEY), info -> Optional.empty())))
                 .isEqualTo(Fault.DATA_DAMAGED);
     }
 }

@@ -111,7 +111,8 @@ abstract class StripeFixture extends ReadFixture {
                     put.attributes(),
                     put.extras(),
                     encode(flare, coding, put.content()),
-                    put.condition());
+                    put.condition(),
+                    Optional.empty());
         }
         if (command instanceof Command.PutPart put) {
             return new Command.PutPart(

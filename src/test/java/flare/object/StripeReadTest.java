@@ -90,7 +90,7 @@ class StripeReadTest extends StripeFixture {
         assertRange(flare, CONTENT, 0, CONTENT.length);
 
         stop(flare, 1, 2);
-        assertThat(fault(flare.service.get(BUCKET, KEY, info -> Optional.empty())))
+        assertThat(fault(flare.service.get(Requests.current(BUCKET, KEY), info -> Optional.empty())))
                 .isEqualTo(Fault.UNAVAILABLE);
     }
 

@@ -52,7 +52,7 @@ class UploadRejectionTest {
         ByteString bytes = ByteString.fromArray(new byte[100]);
         try (ObjectFixture flare = ObjectFixture.of(system, 1, 1)) {
             PutRequest longer = request(101);
-            PutRequest other = new PutRequest(
+            PutRequest other = Requests.put(
                     longer.bucket(),
                     longer.key(),
                     Optional.of(100L),
@@ -99,7 +99,7 @@ class UploadRejectionTest {
             assertRefusedUnread(flare, with(new byte[15], WriteCondition.NONE), Fault.INVALID_DIGEST);
             assertRefusedUnread(
                     flare,
-                    new PutRequest(
+                    Requests.put(
                             BucketRef.named(new BucketName("nowhere")),
                             KEY,
                             Optional.of(5L),
@@ -116,7 +116,7 @@ class UploadRejectionTest {
     }
 
     private static PutRequest with(byte @Nullable [] md5, WriteCondition condition) {
-        return new PutRequest(
+        return Requests.put(
                 BucketRef.named(BUCKET),
                 KEY,
                 Optional.of(5L),
@@ -137,7 +137,7 @@ class UploadRejectionTest {
     void rejectsWrongContentMd5BeforeCommit() {
         try (ObjectFixture flare = ObjectFixture.of(system, 3, 2)) {
             for (byte[] bytes : List.of(BYTES, new byte[5])) {
-                PutRequest request = new PutRequest(
+                PutRequest request = Requests.put(
                         BucketRef.named(BUCKET),
                         KEY,
                         Optional.empty(),

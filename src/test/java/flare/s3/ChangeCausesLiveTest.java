@@ -3,7 +3,6 @@ package flare.s3;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
-import flare.chunk.Digests;
 import flare.sync.events.listen.FeedPage;
 import flare.util.Hashes;
 import java.io.IOException;

@@ -178,6 +178,7 @@ public class FormUploadTest {
                                 attributes,
                                 ObjectExtras.NONE,
                                 BodyChecks.NONE,
+                                Optional.empty(),
                                 WriteCondition.NONE),
                         Source.empty())
                 .toCompletableFuture()

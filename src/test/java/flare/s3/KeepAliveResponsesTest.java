@@ -10,6 +10,7 @@ import flare.model.FlareException;
 import flare.model.ObjectInfo;
 import flare.model.ObjectKey;
 import flare.object.ObjectService;
+import flare.object.Requests;
 import flare.s3.wire.KeepAliveResponses;
 import flare.s3.wire.RequestInfo;
 import flare.s3.wire.Responses;
@@ -143,7 +144,7 @@ class KeepAliveResponsesTest {
                 new TestPort(EndpointAccess.open(Clock.systemUTC()), "flare.http.long-answer-after = 50ms")) {
             port.send("PUT", "/object/source", "bytes");
             ObjectInfo source = port.objects
-                    .head(new BucketName("object"), ObjectKey.of("source"))
+                    .head(Requests.current(new BucketName("object"), ObjectKey.of("source")))
                     .toCompletableFuture()
                     .join();
             CompletableFuture<ObjectService.Copied> copy = new CompletableFuture<>();

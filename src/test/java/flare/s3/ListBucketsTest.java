@@ -99,7 +99,7 @@ class ListBucketsTest {
     @Test
     void pagesSkipHiddenBuckets() throws IOException {
         for (int i = 0; i < 2500; i++) {
-            users.port.objects.buckets.create(new BucketName("many-%04d".formatted(i)), "", Map.of());
+            users.port.objects.buckets.create(new BucketName("many-%04d".formatted(i)), "", Map.of(), false);
         }
         TestCaller user = user(
                 '9',

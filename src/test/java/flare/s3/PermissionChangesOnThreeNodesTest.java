@@ -17,6 +17,7 @@ import flare.auth.sigv4.WireRequest;
 import flare.metadata.ClusterSettings;
 import flare.metadata.Command;
 import flare.metadata.FeatureLevel;
+import flare.metadata.group.RaftTransport;
 import flare.metadata.peer.RaftCluster;
 import flare.metadata.peer.RaftMetadata;
 import flare.model.BucketInfo.Document;
@@ -149,7 +150,8 @@ class PermissionChangesOnThreeNodesTest {
                         RaftCluster.sessions(),
                         cluster.directory(name),
                         "127.0.0.1",
-                        OptionalInt.empty());
+                        OptionalInt.empty(),
+                        RaftTransport.plain());
                 starts.add(threads.submit(() -> RaftMetadata.start(system, options, Clock.systemUTC(), failure -> {
                     throw new AssertionError(failure);
                 })));

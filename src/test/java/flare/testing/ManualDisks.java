@@ -90,14 +90,28 @@ public final class ManualDisks implements DiskSet {
     }
 
     public void restore(int index) {
-        healthy.put(index, new Disk(index, directories.get(index), "volume-" + index, generations.incrementAndGet()));
+        healthy.put(
+                index,
+                new Disk(
+                        index,
+                        directories.get(index),
+                        "volume-" + index,
+                        "volume-" + index,
+                        generations.incrementAndGet(),
+                        false));
         readOnly.removeIf(disk -> disk.index() == index);
         opening.remove(directories.get(index));
         listeners.forEach(Runnable::run);
     }
 
     public void restoreReadOnly(int index) {
-        readOnly.add(new Disk(index, directories.get(index), "volume-" + index, generations.incrementAndGet()));
+        readOnly.add(new Disk(
+                index,
+                directories.get(index),
+                "volume-" + index,
+                "volume-" + index,
+                generations.incrementAndGet(),
+                false));
         listeners.forEach(Runnable::run);
     }
 

@@ -38,13 +38,13 @@ class JsonTest {
     @Test
     void acceptsMissingAndNullFieldsInRequests() throws IOException {
         assertThat(Json.readStrictly(json("{'accessKey': 'a', 'secretKey': null}"), NewKey.class))
-                .isEqualTo(new NewKey("a", null));
-        assertThat(Json.readStrictly(json("{}"), NewKey.class)).isEqualTo(new NewKey(null, null));
+                .isEqualTo(new NewKey("a", null, null, null, null));
+        assertThat(Json.readStrictly(json("{}"), NewKey.class)).isEqualTo(new NewKey(null, null, null, null, null));
     }
 
     @Test
     void ignoresTheFieldsOfANewerServerInResponses() throws IOException {
         assertThat(Json.read(json("{'accessKey': 'a', 'newer': 1}"), NewKey.class))
-                .isEqualTo(new NewKey("a", null));
+                .isEqualTo(new NewKey("a", null, null, null, null));
     }
 }

@@ -2,8 +2,6 @@ package flare.admin.console;
 
 import flare.util.Hashes;
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.HexFormat;
@@ -29,6 +27,8 @@ record PageFile(ByteString bytes, String type, String tag) {
 
     /** Returns the Content-Security-Policy hash source that allows an inline script. */
     static String hashSource(String script) {
-        return "'sha256-" + Base64.getEncoder().encodeToString(Hashes.sha256().digest(script.getBytes(StandardCharsets.UTF_8))) + "'";
+        return "'sha256-"
+                + Base64.getEncoder().encodeToString(Hashes.sha256().digest(script.getBytes(StandardCharsets.UTF_8)))
+                + "'";
     }
 }

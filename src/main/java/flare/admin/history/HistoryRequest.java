@@ -22,10 +22,6 @@ public record HistoryRequest(
         }
     }
 
-    public static HistoryRequest of(BucketName bucket) {
-        return new HistoryRequest(bucket, Optional.empty(), Optional.empty(), Optional.empty(), KeySelection.ALL);
-    }
-
     public boolean hasMoment() {
         return time.isPresent() || point.isPresent();
     }

@@ -9,10 +9,7 @@ import flare.admin.json.user.NewKey;
 import flare.admin.json.user.UserStatus;
 import flare.auth.iam.UserService;
 import flare.model.BucketInfo.Document;
-import flare.model.Fault;
-import flare.model.FlareException;
 import flare.model.user.AccessCredentials;
-import flare.model.user.AccessKeyText;
 import flare.model.user.KeyMode;
 import flare.model.user.KeyOptions;
 import flare.model.user.UserInfo;
@@ -86,14 +83,6 @@ public final class AccessKeyAdministration {
     /** Fails in the same way for another user's key as for a missing key. */
     CompletionStage<KeyDetails> show(UserInfo user, String accessKey) {
         return users.keyOf(user, accessKey).thenApply(this::details);
-    }
-
-    /** Looks up a key of any user. */
-    public CompletionStage<KeyDetails> find(String accessKey) {
-        return service.findAccessKey(accessKey)
-                .thenApply(found -> details(found.orElseThrow(() -> new FlareException(
-                        Fault.NO_SUCH_ACCESS_KEY,
-                        "Access key " + AccessKeyText.redact(accessKey) + " does not exist"))));
     }
 
     private KeyDetails details(UserService.KeyHolder holder) {

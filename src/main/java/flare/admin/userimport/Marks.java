@@ -1,7 +1,5 @@
 package flare.admin.userimport;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import com.fasterxml.jackson.databind.JsonNode;
 import flare.admin.minio.ImportedNames;
 import flare.model.CanonicalId;
@@ -13,9 +11,6 @@ import flare.model.user.UserInfo;
 import flare.model.user.UserKey;
 import flare.model.user.UserName;
 import flare.util.Hashes;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
-import java.util.HexFormat;
 import java.util.regex.Pattern;
 
 /**

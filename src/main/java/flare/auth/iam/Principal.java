@@ -128,14 +128,6 @@ public sealed interface Principal {
      */
     record User(UserInfo info, List<SharedPolicy> shared, Restrictions restrictions) implements Principal {
 
-        /** Creates the principal of a user who has only inline policies. */
-        public User(UserInfo info) {
-            this(info, List.of(), Restrictions.NONE);
-            if (!info.attachedPolicies().isEmpty() || !info.groups().isEmpty()) {
-                throw new IllegalArgumentException("The shared policies of user " + info.name() + " are missing");
-            }
-        }
-
         @Override
         public Optional<String> owner() {
             return Optional.of(info.id().value());

@@ -24,10 +24,6 @@ public record PolicySource(Kind kind, String name, Optional<GroupName> group) {
     static final PolicySource KEY_LIMIT = new PolicySource(Kind.KEY_LIMIT, "", Optional.empty());
     static final PolicySource SESSION_LIMIT = new PolicySource(Kind.SESSION_LIMIT, "", Optional.empty());
 
-    public boolean isLimit() {
-        return kind == Kind.KEY_LIMIT || kind == Kind.SESSION_LIMIT;
-    }
-
     /** Returns a phrase such as "policy 'archive' of group 'ops'". */
     public String describe() {
         return switch (kind) {

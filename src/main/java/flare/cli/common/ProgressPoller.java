@@ -104,6 +104,9 @@ public final class ProgressPoller {
     }
 
     public static void pause(Duration time) {
-        Interrupts.sleep(time, e -> new CommandFailedException(ExitCode.FAILURE, "Interrupted. The work continues in the background."));
+        Interrupts.sleep(
+                time,
+                e -> new CommandFailedException(
+                        ExitCode.FAILURE, "Interrupted. The work continues in the background."));
     }
 }

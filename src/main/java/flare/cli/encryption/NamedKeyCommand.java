@@ -29,9 +29,7 @@ public final class NamedKeyCommand extends CommandGroup {
         server.get(KeyAdministration.KEYS, NamedKeyList.class, NamedKeyCommand::print);
     }
 
-    @Command(
-            name = "create",
-            description = "Create a named key. Keys cannot be deleted.")
+    @Command(name = "create", description = "Create a named key. Keys cannot be deleted.")
     void create(@Mixin AdminConnection server, @Parameters(paramLabel = "NAME", description = NAME) String name) {
         change(server, name, NamedKey.Action.CREATE, "Created");
     }
@@ -43,9 +41,7 @@ public final class NamedKeyCommand extends CommandGroup {
         change(server, name, NamedKey.Action.ROTATE, "Rotated");
     }
 
-    @Command(
-            name = "disable",
-            description = "Reject all downloads, uploads and copies that use a key.")
+    @Command(name = "disable", description = "Reject all downloads, uploads and copies that use a key.")
     void disable(@Mixin AdminConnection server, @Parameters(paramLabel = "NAME", description = NAME) String name) {
         change(server, name, NamedKey.Action.DISABLE, "Disabled");
     }

@@ -36,9 +36,7 @@ import picocli.CommandLine.Parameters;
             "  flare history purge photos --key customers/42.json --yes"
         })
 public final class BucketHistoryCommand extends CommandGroup {
-    @Command(
-            name = "enable",
-            description = "Turn on a bucket's history, or change its period or limit.")
+    @Command(name = "enable", description = "Turn on a bucket's history, or change its period or limit.")
     void enable(
             @Mixin BucketOptions bucket,
             @Option(
@@ -62,9 +60,7 @@ public final class BucketHistoryCommand extends CommandGroup {
                 .print(shorten ? "PUT" : "POST", HistoryStatus.class, HistoryText::printEnabled);
     }
 
-    @Command(
-            name = "disable",
-            description = "Turn off a bucket's history, and delete it.")
+    @Command(name = "disable", description = "Turn off a bucket's history, and delete it.")
     void disable(
             @Mixin BucketOptions bucket,
             @Option(names = "--yes", description = "Confirm that the history is deleted.") boolean yes) {
@@ -75,9 +71,7 @@ public final class BucketHistoryCommand extends CommandGroup {
         });
     }
 
-    @Command(
-            name = "default",
-            description = "Set the period for buckets that are created from now on.")
+    @Command(name = "default", description = "Set the period for buckets that are created from now on.")
     void setDefault(
             @Mixin AdminConnection server,
             @Parameters(paramLabel = "PERIOD", description = "A period such as 7d, or off.") String keep) {
@@ -204,9 +198,7 @@ public final class BucketHistoryCommand extends CommandGroup {
         return exitCode;
     }
 
-    @Command(
-            name = "jobs",
-            description = "List a bucket's recent restores, forks and purges.")
+    @Command(name = "jobs", description = "List a bucket's recent restores, forks and purges.")
     void jobs(@Mixin BucketOptions bucket) {
         bucket.call("/jobs").print("GET", JobList.class, HistoryText::printJobs);
     }

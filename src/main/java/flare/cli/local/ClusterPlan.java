@@ -88,19 +88,6 @@ public record ClusterPlan(
         forgotten = forgotten == null ? Set.of() : Set.copyOf(forgotten); // absent in older plans
     }
 
-    public ClusterPlan(
-            int api,
-            int data,
-            int peers,
-            int copies,
-            int port,
-            int heapMebibytes,
-            Map<String, String> settings,
-            List<String> jvmOptions,
-            Network network) {
-        this(api, data, peers, copies, port, heapMebibytes, settings, jvmOptions, network, false, Set.of());
-    }
-
     public ClusterPlan with(int heapMebibytes, Map<String, String> settings, List<String> jvmOptions) {
         return new ClusterPlan(
                 api, data, peers, copies, port, heapMebibytes, settings, jvmOptions, network, tls, forgotten);

@@ -109,14 +109,6 @@ public final class LocalCluster {
         return new LocalCluster(directory, plan);
     }
 
-    public ClusterPlan plan() {
-        return plan;
-    }
-
-    public Path directory() {
-        return directory.root();
-    }
-
     /** Describes the cluster's credentials, or returns empty if it needs none. */
     public Optional<String> credentials() {
         return plan.network().separatesNodes()

@@ -1,10 +1,8 @@
 package flare.cli.local;
 
 import flare.util.Hashes;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.regex.Pattern;
-import java.util.zip.CRC32C;
 
 /**
  * The network of a local cluster: either loopback, or one namespace and address per node.

@@ -127,9 +127,7 @@ public final class ReplicationCommand extends CommandGroup {
         change(server, path, "Replicating %s. Follow the progress with 'flare replication status'." + REPLICAS_NOTE);
     }
 
-    @Command(
-            name = "remove",
-            description = "Stop replicating a bucket. The destination keeps its objects.")
+    @Command(name = "remove", description = "Stop replicating a bucket. The destination keeps its objects.")
     void remove(
             @Mixin AdminConnection server,
             @Mixin OneBucket selected,
@@ -243,9 +241,7 @@ public final class ReplicationCommand extends CommandGroup {
                         + (withReplicas ? "" : REPLICAS_NOTE));
     }
 
-    @Command(
-            name = "pause",
-            description = "Stop sending for now. Changes wait in the change log.")
+    @Command(name = "pause", description = "Stop sending for now. Changes wait in the change log.")
     void pause(@Mixin AdminConnection server, @Mixin OneBucket selected) {
         change(server, selected.path("/pause"), "Paused the replication of %s.");
     }

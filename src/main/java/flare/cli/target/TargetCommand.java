@@ -123,9 +123,7 @@ public final class TargetCommand extends CommandGroup {
         server.get(path(name), TargetStatus.class, TargetCommand::print);
     }
 
-    @Command(
-            name = "test",
-            description = "Send a test event, or check the remote buckets of a replication target.")
+    @Command(name = "test", description = "Send a test event, or check the remote buckets of a replication target.")
     int test(@Mixin AdminConnection server, @Parameters(paramLabel = "NAME", description = NAME) String name) {
         TargetTestResult result = server.post(
                 path(name) + "/test",

@@ -1,9 +1,7 @@
 package flare.cli.target;
 
-
 import flare.model.target.TargetKind;
 import flare.sync.targets.TargetOption;
-
 import java.util.EnumSet;
 import java.util.List;
 import picocli.CommandLine.IModelTransformer;

@@ -73,9 +73,7 @@ public final class GroupCommand extends CommandGroup {
         server.get(path(name), GroupStatus.class, GroupCommand::print);
     }
 
-    @Command(
-            name = "remove",
-            description = "Remove a group. Remove its members first.")
+    @Command(name = "remove", description = "Remove a group. Remove its members first.")
     void remove(@Mixin AdminConnection server, @Parameters(paramLabel = "GROUP", description = NAME) String name) {
         server.request(
                 "DELETE",
@@ -106,9 +104,7 @@ public final class GroupCommand extends CommandGroup {
         warnOfAbsent("user", users, before, "The user was not a member of group " + name + ", so nothing was removed");
     }
 
-    @Command(
-            name = "attach",
-            description = "Attach named or built-in policies to a group.")
+    @Command(name = "attach", description = "Attach named or built-in policies to a group.")
     void attach(
             @Mixin AdminConnection server,
             @Parameters(index = "0", paramLabel = "GROUP", description = NAME) String name,

@@ -36,9 +36,7 @@ public final class PolicyCommand extends CommandGroup {
     static final String POLICIES = "/admin/policies";
     static final String NAME = "Policy name.";
 
-    @Command(
-            name = "put",
-            description = "Create or replace a policy. It takes effect immediately.")
+    @Command(name = "put", description = "Create or replace a policy. It takes effect immediately.")
     void put(
             @Mixin AdminConnection server,
             @Parameters(paramLabel = "POLICY", description = NAME) String name,
@@ -89,9 +87,7 @@ public final class PolicyCommand extends CommandGroup {
                 (policy, out) -> out.println(String.valueOf(policy.document()).strip()));
     }
 
-    @Command(
-            name = "remove",
-            description = "Remove a policy. Detach it from all users and groups first.")
+    @Command(name = "remove", description = "Remove a policy. Detach it from all users and groups first.")
     void remove(@Mixin AdminConnection server, @Parameters(paramLabel = "POLICY", description = NAME) String name) {
         server.request(
                 "DELETE",

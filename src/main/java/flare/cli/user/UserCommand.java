@@ -54,9 +54,7 @@ public final class UserCommand extends CommandGroup {
     static final String NAME = "User name.";
     private static final String ATTACHED = "/attached-policies/";
 
-    @Command(
-            name = "add",
-            description = "Create a user and print its credentials. The secret key is shown only once.")
+    @Command(name = "add", description = "Create a user and print its credentials. The secret key is shown only once.")
     void add(
             @Mixin AdminConnection server,
             @Parameters(paramLabel = "NAME", description = NAME) String name,
@@ -179,9 +177,7 @@ public final class UserCommand extends CommandGroup {
         server.show(new UserList(all, null), (users, out) -> UserText.printUsers(users.users(), out));
     }
 
-    @Command(
-            name = "show",
-            description = "Show a user's details, policies and access keys. Secret keys are not shown.")
+    @Command(name = "show", description = "Show a user's details, policies and access keys. Secret keys are not shown.")
     void show(@Mixin AdminConnection server, @Parameters(paramLabel = "NAME", description = NAME) String name) {
         server.get(path(name), UserStatus.class, UserText::printUser);
     }
@@ -205,9 +201,7 @@ public final class UserCommand extends CommandGroup {
         setEnabled(server, name, "enable");
     }
 
-    @Command(
-            name = "disable",
-            description = "Disable a user. All of the user's access keys stop working immediately.")
+    @Command(name = "disable", description = "Disable a user. All of the user's access keys stop working immediately.")
     void disable(@Mixin AdminConnection server, @Parameters(paramLabel = "NAME", description = NAME) String name) {
         setEnabled(server, name, "disable");
     }

@@ -105,9 +105,7 @@ final class UserKeyCommand extends CommandGroup {
         return Objects.requireNonNull(named.document());
     }
 
-    @Command(
-            name = "show",
-            description = "Show an access key with its expiry and limit. The secret key is not shown.")
+    @Command(name = "show", description = "Show an access key with its expiry and limit. The secret key is not shown.")
     void show(
             @Mixin AdminConnection server,
             @Parameters(paramLabel = "NAME", description = UserCommand.NAME) String name,
@@ -120,9 +118,7 @@ final class UserKeyCommand extends CommandGroup {
         });
     }
 
-    @Command(
-            name = "remove",
-            description = "Remove an access key. It stops working immediately.")
+    @Command(name = "remove", description = "Remove an access key. It stops working immediately.")
     void remove(
             @Mixin AdminConnection server,
             @Parameters(paramLabel = "NAME", description = UserCommand.NAME) String name,
@@ -138,9 +134,7 @@ final class UserKeyCommand extends CommandGroup {
         change(server, "PUT", name, key, "/enable", "enabled");
     }
 
-    @Command(
-            name = "disable",
-            description = "Disable an access key. It stops working immediately.")
+    @Command(name = "disable", description = "Disable an access key. It stops working immediately.")
     void disable(
             @Mixin AdminConnection server,
             @Parameters(paramLabel = "NAME", description = UserCommand.NAME) String name,

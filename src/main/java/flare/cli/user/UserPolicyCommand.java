@@ -70,9 +70,7 @@ final class UserPolicyCommand extends CommandGroup {
         server.printDocument(path(name, policy));
     }
 
-    @Command(
-            name = "remove",
-            description = "Remove a policy. It stops applying immediately.")
+    @Command(name = "remove", description = "Remove a policy. It stops applying immediately.")
     void remove(
             @Mixin AdminConnection server,
             @Parameters(paramLabel = "NAME", description = UserCommand.NAME) String name,

@@ -68,40 +68,6 @@ public record ProviderSettings(
         }
     }
 
-    /** Creates settings without further identifying claims. */
-    public ProviderSettings(
-            Optional<String> name,
-            Optional<String> label,
-            Optional<URI> issuer,
-            List<String> audience,
-            Optional<String> clientId,
-            Optional<String> clientSecret,
-            Optional<Path> clientSecretFile,
-            List<String> scopes,
-            String groupsClaim,
-            List<String> groups,
-            Optional<String> policyClaim,
-            Optional<URI> jwksUrl,
-            Optional<Path> caFile,
-            Optional<Path> tokenFile) {
-        this(
-                name,
-                label,
-                issuer,
-                audience,
-                clientId,
-                clientSecret,
-                clientSecretFile,
-                scopes,
-                groupsClaim,
-                groups,
-                policyClaim,
-                jwksUrl,
-                caFile,
-                tokenFile,
-                List.of());
-    }
-
     /** Returns the values of {@code aud} that a token for STS may have. */
     public Set<String> acceptedAudiences() {
         return Set.copyOf(audience.isEmpty() ? clientId.stream().toList() : audience);

@@ -79,7 +79,7 @@ final class PackReader {
         if (!PackFile.isPadding(content, bytes.position())) {
             return new ReadResult(record, null, "invalid padding");
         }
-        return new ReadResult(record, new PackedCopy(location, record, table, content), "");
+        return new ReadResult(record, new PackedCopy(record, table, content), "");
     }
 
     static boolean isIntact(PackFile format, Disk.DiskFile file, Located located) throws IOException {

@@ -7,14 +7,12 @@ import org.apache.pekko.util.ByteString;
 /** A copy that has been read from its pack and fully verified. */
 public final class PackedCopy {
 
-    private final PackLocation location;
     private final PackRecord record;
     private final BlockCrcs crcs;
     private final byte[] bytes;
 
     /** @param bytes the whole record, header included */
-    PackedCopy(PackLocation location, PackRecord record, BlockCrcs crcs, byte[] bytes) {
-        this.location = location;
+    PackedCopy(PackRecord record, BlockCrcs crcs, byte[] bytes) {
         this.record = record;
         this.crcs = crcs;
         this.bytes = bytes;
@@ -45,10 +43,6 @@ public final class PackedCopy {
         int from = fromBlock * BlockCrcs.BLOCK_BYTES;
         int to = Math.min(length(), toBlock * BlockCrcs.BLOCK_BYTES);
         return ByteString.fromArrayUnsafe(bytes, PackFile.RECORD_HEADER_BYTES + from, to - from);
-    }
-
-    PackLocation location() {
-        return location;
     }
 
     PackedChunk toChunk() {

@@ -28,10 +28,6 @@ public final class DataNodeClients implements AutoCloseable {
 
     private record Address(UUID uuid, URI url) {}
 
-    public DataNodeClients(ActorSystem<?> system, NodeCredentials credentials, DataSettings settings) {
-        this(system, credentials, settings, Optional.empty());
-    }
-
     /** @param tls this node's certificate if calls use TLS, or empty if they use plain HTTP */
     public DataNodeClients(
             ActorSystem<?> system, NodeCredentials credentials, DataSettings settings, Optional<NodeCertificate> tls) {

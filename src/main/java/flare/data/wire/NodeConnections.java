@@ -223,10 +223,6 @@ final class NodeConnections implements NodeConnection.Owner {
         return open;
     }
 
-    synchronized int idleNow() {
-        return idle.size();
-    }
-
     /** Closes the idle connections now, and the others when their exchanges finish. */
     void close() {
         synchronized (this) {

@@ -4,7 +4,6 @@ import flare.util.Hashes;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
-import java.util.zip.CRC32C;
 
 /** A text format whose first line names the format and whose last line is a checksum of all preceding lines. */
 final class ChecksummedText {

@@ -1,8 +1,6 @@
 package flare.metadata.files;
 
 import flare.util.Hashes;
-import java.nio.charset.StandardCharsets;
-import java.util.zip.CRC32C;
 
 /** The last line of a peer's small text files, which holds a checksum of the lines before it. */
 final class ChecksumLine {

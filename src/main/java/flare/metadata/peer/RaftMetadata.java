@@ -158,10 +158,6 @@ public final class RaftMetadata implements Metadata, AutoCloseable {
         return session.idOrZero() != 0;
     }
 
-    public String host() {
-        return node().host();
-    }
-
     private static Optional<URI> adminUrl(OptionalInt port, String host) {
         return port.isPresent() ? Optional.of(URI.create("http://" + host + ":" + port.getAsInt())) : Optional.empty();
     }

@@ -43,11 +43,7 @@ import org.slf4j.LoggerFactory;
 public final class RatisNode implements CommandLog, AutoCloseable {
 
     /** The replicated state, the clock that timestamps Raft log entries, and the transport between peers. */
-    public record Replicated(LiveState.Opener opener, Clock clock, RaftTransport transport, ChangeSignal changes) {
-        public Replicated(LiveState.Opener opener, Clock clock, RaftTransport transport) {
-            this(opener, clock, transport, new ChangeSignal(System::nanoTime));
-        }
-    }
+    public record Replicated(LiveState.Opener opener, Clock clock, RaftTransport transport, ChangeSignal changes) {}
 
     private static final Logger LOG = LoggerFactory.getLogger(RatisNode.class);
 

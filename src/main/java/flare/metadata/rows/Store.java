@@ -183,11 +183,6 @@ public final class Store implements AutoCloseable {
         }
     }
 
-    /** Scans the snapshot {@code at}, or the latest state if it is null. */
-    RowScan scan(Family family, byte[] from, byte[] to, @Nullable Snapshot at) {
-        return scan(family, from, to, at, false);
-    }
-
     RowScan scan(Family family, byte[] from, byte[] to, @Nullable Snapshot at, boolean memoryOnly) {
         Slice bound = new Slice(to);
         ReadOptions bounded = new ReadOptions().setIterateUpperBound(bound);

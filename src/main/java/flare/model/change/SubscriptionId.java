@@ -11,13 +11,6 @@ import java.util.Optional;
  * @param remoteBucket the bucket at the target for replication, or empty for notifications
  */
 public record SubscriptionId(BucketId bucket, TargetName target, Optional<BucketName> remoteBucket) {
-    public static SubscriptionId notification(BucketId bucket, TargetName target) {
-        return new SubscriptionId(bucket, target, Optional.empty());
-    }
-
-    public static SubscriptionId replication(BucketId bucket, TargetName target, BucketName remoteBucket) {
-        return new SubscriptionId(bucket, target, Optional.of(remoteBucket));
-    }
 
     public Purpose purpose() {
         return remoteBucket.isPresent() ? Purpose.REPLICATION : Purpose.NOTIFICATION;

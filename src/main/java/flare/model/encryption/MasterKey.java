@@ -35,10 +35,6 @@ public record MasterKey(String id, String fileKey, String wrapped, Instant creat
         created = Instant.ofEpochMilli(Objects.requireNonNull(created).toEpochMilli());
     }
 
-    public MasterKey(String id, String fileKey, String wrapped, Instant created) {
-        this(id, fileKey, wrapped, created, UNNAMED);
-    }
-
     public boolean isNamed() {
         return !name.isEmpty();
     }

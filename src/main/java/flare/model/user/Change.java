@@ -31,10 +31,6 @@ public record Change<T>(Set<T> add, Set<T> remove) {
         return new Change<>(removing(old).applyTo(wanted), removing(wanted).applyTo(old));
     }
 
-    public boolean isEmpty() {
-        return add.isEmpty() && remove.isEmpty();
-    }
-
     /** Returns the remaining elements in their order, followed by the added ones. */
     public Set<T> applyTo(Collection<T> elements) {
         Set<T> changed = new LinkedHashSet<>(elements);

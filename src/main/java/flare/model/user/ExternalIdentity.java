@@ -13,7 +13,6 @@ import java.util.regex.Pattern;
 public record ExternalIdentity(String provider, String subject, Map<String, String> claims) {
 
     public static final int MAX_SUBJECT_LENGTH = 255;
-    public static final int MAX_CLAIM_LENGTH = Claims.MAX_VALUE_LENGTH;
 
     /** The claim with the issue time of the last token that was written to the user, in seconds since the epoch. */
     public static final String ISSUED_AT = "iat";

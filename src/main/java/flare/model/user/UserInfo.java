@@ -63,31 +63,6 @@ public record UserInfo(
         trustRules = List.copyOf(trustRules);
     }
 
-    /** Creates a user that has only keys and inline policies. */
-    public UserInfo(
-            UserProfile profile,
-            boolean enabled,
-            Instant created,
-            long revision,
-            Map<String, UserKey> keys,
-            Map<PolicyName, Document> policies) {
-        this(
-                profile,
-                enabled,
-                created,
-                revision,
-                keys,
-                policies,
-                Set.of(),
-                Set.of(),
-                List.of(),
-                Optional.empty(),
-                ProviderGrants.NONE,
-                Optional.empty(),
-                0,
-                0);
-    }
-
     /** Returns true if the user has a group, or any policy other than the default {@link PolicyName#OWN_KEYS}. */
     public boolean hasPermissions() {
         return !groups.isEmpty()

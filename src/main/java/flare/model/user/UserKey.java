@@ -28,11 +28,6 @@ public record UserKey(
         Objects.requireNonNull(created);
     }
 
-    /** Creates a key without a name, an expiry or a limit. */
-    public UserKey(AccessCredentials credentials, Instant created, boolean enabled, boolean declared) {
-        this(credentials, created, enabled, declared, Optional.empty(), Optional.empty(), false, 0);
-    }
-
     public boolean isExpiredAt(Instant now) {
         return expires.isPresent() && !now.isBefore(expires.get());
     }

@@ -4,7 +4,6 @@ import flare.StartFailedException;
 import flare.config.Settings;
 import flare.model.layout.Coding;
 import flare.node.process.Await;
-import flare.util.Interrupts;
 import flare.util.io.IoReason;
 import flare.util.io.Ownership;
 import java.nio.file.Path;

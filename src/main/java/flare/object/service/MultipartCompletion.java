@@ -1,7 +1,6 @@
 package flare.object.service;
 
 import flare.chunk.CrcCombiner;
-import flare.chunk.Digests;
 import flare.metadata.Command;
 import flare.model.Checksum;
 import flare.model.ChecksumAlgorithm;

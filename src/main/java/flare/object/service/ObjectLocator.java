@@ -92,10 +92,6 @@ public final class ObjectLocator {
         public Piece {
             copies = List.copyOf(copies);
         }
-
-        public Piece(long offset, long length, Optional<ChunkRecord> chunk, List<Copy> copies) {
-            this(offset, length, chunk, copies, Optional.empty());
-        }
     }
 
     /** A stripe with the copies of all its shards, including shards that hold no bytes of the object. */

@@ -205,8 +205,7 @@ final class Upload {
 
     private CompletionStage<Stored> storeBuffered(ByteString body) {
         checks.update(body);
-        Optional<byte[]> md5 =
-                wantsMd5() ? Optional.of(Hashes.md5().digest(body.toArrayUnsafe())) : Optional.empty();
+        Optional<byte[]> md5 = wantsMd5() ? Optional.of(Hashes.md5().digest(body.toArrayUnsafe())) : Optional.empty();
         return verifyOrAbandon(storeSmall(body, new Digests.Summary(body.size(), md5)));
     }
 

@@ -1,7 +1,6 @@
 package flare.sync.copy;
 
 import flare.sync.client.ByteStream;
-import flare.sync.client.Md5;
 import flare.util.Hashes;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;

@@ -68,10 +68,6 @@ public final class Mirror {
     private final FailurePolicy failures;
     private final Clock clock;
 
-    public Mirror(Source source, Sink sink, Limits limits, Clock clock) {
-        this(source, sink, limits, new FailurePolicy(false, failure -> false), clock);
-    }
-
     public Mirror(Source source, Sink sink, Limits limits, FailurePolicy failures, Clock clock) {
         this.failures = failures;
         this.source = source;

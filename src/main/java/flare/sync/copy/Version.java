@@ -1,7 +1,6 @@
 package flare.sync.copy;
 
 import flare.model.VersionId;
-import flare.sync.client.Md5;
 import flare.util.Hashes;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;

@@ -2,7 +2,6 @@ package flare.sync.copy;
 
 import flare.model.Checksum;
 import flare.sync.client.ByteStream;
-import flare.sync.client.Md5;
 import flare.sync.client.RemoteException;
 import flare.util.Hashes;
 import java.nio.ByteBuffer;

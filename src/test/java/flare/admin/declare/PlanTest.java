@@ -15,6 +15,7 @@ import flare.model.user.UserInfo;
 import flare.model.user.UserKey;
 import flare.model.user.UserName;
 import flare.model.user.UserProfile;
+import flare.model.user.Users;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
@@ -32,7 +33,17 @@ class PlanTest {
     private boolean canPurgeHistory = true;
 
     private void giveKey(String accessKey, boolean declared) {
-        keys.put(accessKey, new UserKey(new AccessCredentials(accessKey, "old secret"), Instant.EPOCH, true, declared));
+        keys.put(
+                accessKey,
+                new UserKey(
+                        new AccessCredentials(accessKey, "old secret"),
+                        Instant.EPOCH,
+                        true,
+                        declared,
+                        Optional.empty(),
+                        Optional.empty(),
+                        false,
+                        0));
     }
 
     private void givePolicy(String name) {
@@ -45,7 +56,7 @@ class PlanTest {
                 new UserProfile(new CanonicalId("a".repeat(64)), ANNA, Optional.empty(), Optional.empty());
         Map<String, UserName> holders = new HashMap<>();
         keys.keySet().forEach(key -> holders.put(key, ANNA));
-        UserInfo anna = new UserInfo(profile, true, Instant.EPOCH, 1, keys, policies);
+        UserInfo anna = Users.withInlinePolicies(profile, true, Instant.EPOCH, 1, keys, policies);
         Snapshot snapshot = new Snapshot(
                 FeatureLevel.SUPPORTED,
                 canPurgeHistory,

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 class EncryptionKeyCheckTest {
 
     private static final List<MasterKey> KEYS =
-            List.of(new MasterKey("m", "f1", "0".repeat(2 * WrappedKey.BYTES), Instant.EPOCH));
+            List.of(new MasterKey("m", "f1", "0".repeat(2 * WrappedKey.BYTES), Instant.EPOCH, MasterKey.UNNAMED));
 
     @Test
     void advisesDeletingUnusedCopiesOnlyIfNoKeyIsMissing() {

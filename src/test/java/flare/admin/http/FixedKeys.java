@@ -61,7 +61,8 @@ final class FixedKeys implements EncryptionKeys {
 
     @Override
     public CompletionStage<State> rotate(boolean newFileKey) {
-        keys.add(new MasterKey("m" + keys.size(), "f1", "0".repeat(2 * WrappedKey.BYTES), Instant.EPOCH));
+        keys.add(new MasterKey(
+                "m" + keys.size(), "f1", "0".repeat(2 * WrappedKey.BYTES), Instant.EPOCH, MasterKey.UNNAMED));
         return state();
     }
 

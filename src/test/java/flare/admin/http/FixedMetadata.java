@@ -22,6 +22,7 @@ import flare.model.FlareException;
 import flare.model.NodeId;
 import flare.model.NodeInfo;
 import flare.model.NodeState;
+import flare.model.Quota;
 import flare.model.layout.CodingPolicy;
 import java.net.URI;
 import java.time.Duration;
@@ -189,7 +190,7 @@ final class FixedMetadata implements Metadata {
         if (query instanceof Query.ListBucketSpace list) {
             List<Query.BucketSpace> page = Stream.of("a-bucket", "b-bucket", "c-bucket")
                     .filter(name -> name.compareTo(list.after()) > 0)
-                    .map(name -> new Query.BucketSpace(new BucketName(name), "", 7, 4_000, 2, 600, 1, 70))
+                    .map(name -> new Query.BucketSpace(new BucketName(name), "", 7, 4_000, 2, 600, 1, 70, Quota.NONE))
                     .limit(list.limit())
                     .toList();
             String last = page.get(page.size() - 1).name().value();

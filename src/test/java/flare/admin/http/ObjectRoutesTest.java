@@ -70,7 +70,8 @@ class ObjectRoutesTest extends AdminPortFixture {
                                     node,
                                     CopyStatus.LOCATED,
                                     Optional.of(new ObjectLocator.Check(
-                                            ObjectLocator.Verdict.MISSING, "node 2 has no such chunk")))))),
+                                            ObjectLocator.Verdict.MISSING, "node 2 has no such chunk")))),
+                            Optional.empty())),
                     OptionalLong.of(question.from() + 50)));
         }
     }
@@ -108,7 +109,8 @@ class ObjectRoutesTest extends AdminPortFixture {
                 piece.offset(),
                 piece.length(),
                 piece.chunk(),
-                List.of(new ObjectLocator.Copy(copy.node(), copy.status(), Optional.empty())));
+                List.of(new ObjectLocator.Copy(copy.node(), copy.status(), Optional.empty())),
+                Optional.empty());
 
         LocatedObject shown = Locations.of(
                 question.bucket(),

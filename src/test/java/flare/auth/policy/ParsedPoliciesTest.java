@@ -19,6 +19,7 @@ import flare.model.user.SharedPolicy;
 import flare.model.user.UserInfo;
 import flare.model.user.UserName;
 import flare.model.user.UserProfile;
+import flare.model.user.Users;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -75,7 +76,7 @@ class ParsedPoliciesTest {
     private List<Policy> parse(List<SharedPolicy> shared) {
         UserProfile profile = new UserProfile(
                 new CanonicalId(Policies.ALICE), new UserName("alice"), Optional.empty(), Optional.empty());
-        UserInfo user = new UserInfo(profile, true, Instant.EPOCH, 1, Map.of(), Map.of());
+        UserInfo user = Users.withInlinePolicies(profile, true, Instant.EPOCH, 1, Map.of(), Map.of());
         return policies.callerOf(new Principal.User(user, shared, Restrictions.NONE)).policies().stream()
                 .map(Caller.SourcedPolicy::policy)
                 .toList();

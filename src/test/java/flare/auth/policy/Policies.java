@@ -1,11 +1,13 @@
 package flare.auth.policy;
 
 import flare.auth.iam.Principal;
+import flare.auth.iam.Restrictions;
 import flare.model.BucketName;
 import flare.model.CanonicalId;
 import flare.model.user.UserInfo;
 import flare.model.user.UserName;
 import flare.model.user.UserProfile;
+import flare.model.user.Users;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.List;
@@ -37,10 +39,10 @@ final class Policies {
     static Caller user(String name, Policy... policies) {
         CanonicalId id = new CanonicalId(name.equals("alice") ? ALICE : BOB);
         UserProfile profile = new UserProfile(id, new UserName(name), Optional.empty(), Optional.empty());
-        UserInfo user = new UserInfo(profile, true, Instant.EPOCH, 1, Map.of(), Map.of());
+        UserInfo user = Users.withInlinePolicies(profile, true, Instant.EPOCH, 1, Map.of(), Map.of());
         PolicySource source = new PolicySource(PolicySource.Kind.INLINE, "given", Optional.empty());
         return new Caller(
-                new Principal.User(user),
+                new Principal.User(user, List.of(), Restrictions.NONE),
                 Stream.of(policies)
                         .map(policy -> new Caller.SourcedPolicy(source, policy))
                         .toList(),

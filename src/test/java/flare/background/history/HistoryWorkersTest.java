@@ -11,6 +11,7 @@ import flare.background.repair.copies.CopyVerifier.Verdict;
 import flare.background.worker.BlockingMetadata;
 import flare.background.worker.Worker;
 import flare.metadata.Command;
+import flare.metadata.Commands;
 import flare.metadata.FeatureLevel;
 import flare.metadata.HistoryCommand;
 import flare.metadata.HistoryQuery;
@@ -209,7 +210,7 @@ class HistoryWorkersTest {
         ObjectKey key = ObjectKey.of("copy");
         var content = new Command.NewContent.Inline(new byte[1]);
         ObjectAttributes stamped = ObjectAttributes.ofDeleteMarker(Optional.of("stamp"));
-        long point = stored.execute(new Command.PutObject(bucket, key, 1, "e", stamped, content, WriteCondition.NONE))
+        long point = stored.execute(Commands.putObject(bucket, key, 1, "e", stamped, content, WriteCondition.NONE))
                 .version();
         stored.execute(new Command.DeleteObject(bucket, key, WriteCondition.NONE));
         var restores = new RestoreAdministration(
@@ -283,7 +284,7 @@ class HistoryWorkersTest {
         for (int i = 1; i <= count; i++) {
             BlobId blob = new BlobId(session, i);
             ChunkRecord chunk = new ChunkRecord(new ChunkId(blob, 0), 10, 1, List.of(node));
-            point = stored.execute(new Command.PutObject(
+            point = stored.execute(Commands.putObject(
                             bucket,
                             ObjectKey.of("key" + i),
                             10,
@@ -308,7 +309,7 @@ class HistoryWorkersTest {
 
     private void appendKeys(int count) {
         for (int i = 0; i < count; i++) {
-            stored.execute(new Command.PutObject(
+            stored.execute(Commands.putObject(
                     bucket,
                     ObjectKey.of(LOGS.text() + nextKey++),
                     1,
@@ -328,7 +329,8 @@ class HistoryWorkersTest {
         stored.execute(new HistoryCommand.PurgeKeys(bucket, LOGS));
         var restores = new RestoreAdministration(
                 new MetadataReader(stored, KEEP), InstantSource.system(), readability(), false);
-        HistoryRequest request = HistoryRequest.of(history().name());
+        HistoryRequest request = new HistoryRequest(
+                history().name(), Optional.empty(), Optional.empty(), Optional.empty(), KeySelection.ALL);
 
         assertThatThrownBy(() -> restores.cancel(request, false)).hasMessageContaining("cannot cancel a purge");
         assertThat(restores.cancel(request, true).state()).isEqualTo("canceled");

@@ -4,6 +4,7 @@ import flare.background.worker.BlockingMetadata;
 import flare.background.worker.Worker.Step;
 import flare.config.LifecycleSettings;
 import flare.metadata.Command;
+import flare.metadata.Commands;
 import flare.metadata.Query;
 import flare.metadata.state.StoredMetadata;
 import flare.model.BucketId;
@@ -88,7 +89,7 @@ public final class LifecycleBench {
     }
 
     private void put(BucketId bucket, int i) {
-        metadata.execute(new Command.PutObject(
+        metadata.execute(Commands.putObject(
                 bucket,
                 ObjectKey.of(String.format(Locale.ROOT, "data/%08d/some-name-of-usual-length.bin", i)),
                 0,

@@ -123,7 +123,8 @@ class LifecycleWorkerTest {
                 ObjectAttributes.NONE,
                 extras,
                 new Command.NewContent.Inline(new byte[1]),
-                WriteCondition.NONE));
+                WriteCondition.NONE,
+                Optional.empty()));
     }
 
     private void delete(ObjectKey key) {

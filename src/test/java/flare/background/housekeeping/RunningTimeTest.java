@@ -9,6 +9,7 @@ import flare.config.LifecycleSettings;
 import flare.metadata.ChangeCommand;
 import flare.metadata.ChangeQuery;
 import flare.metadata.Command;
+import flare.metadata.Commands;
 import flare.metadata.Query;
 import flare.metadata.state.StoredMetadata;
 import flare.model.BucketId;
@@ -201,7 +202,7 @@ class RunningTimeTest {
     private VersionId put(BucketId bucket) {
         var content = new Command.NewContent.Inline(new byte[1]);
         return metadata.execute(
-                        new Command.PutObject(bucket, KEY, 1, "e", ObjectAttributes.NONE, content, WriteCondition.NONE))
+                        Commands.putObject(bucket, KEY, 1, "e", ObjectAttributes.NONE, content, WriteCondition.NONE))
                 .versionId();
     }
 

@@ -8,6 +8,7 @@ import flare.config.ChangeSettings;
 import flare.metadata.ChangeCommand;
 import flare.metadata.ChangeQuery;
 import flare.metadata.Command;
+import flare.metadata.Commands;
 import flare.metadata.state.StoredMetadata;
 import flare.model.BucketId;
 import flare.model.BucketInfo.Document;
@@ -165,7 +166,7 @@ class TrimWorkerTest {
 
     private void write(BucketId bucket, int count) {
         for (int i = 0; i < count; i++) {
-            metadata.execute(new Command.PutObject(
+            metadata.execute(Commands.putObject(
                     bucket,
                     ObjectKey.of("k".repeat(470)),
                     0,
@@ -188,7 +189,13 @@ class TrimWorkerTest {
             delivered += changes.size();
             metadata.execute(new ChangeCommand.AdvanceSubscriptions(
                     List.of(new ChangeCommand.Progress(
-                            saved.id(), saved.rulesRevision(), saved.cursor() + changes.size())),
+                            saved.id(),
+                            saved.rulesRevision(),
+                            saved.cursor() + changes.size(),
+                            Optional.empty(),
+                            List.of(),
+                            List.of(),
+                            "")),
                     StoredMetadata.TERM));
         }
         return delivered;

@@ -22,6 +22,7 @@ import flare.data.DataNode;
 import flare.data.DataNodes;
 import flare.metadata.ClusterSettings;
 import flare.metadata.Command;
+import flare.metadata.Commands;
 import flare.metadata.FeatureLevel;
 import flare.metadata.InMemoryMetadata;
 import flare.metadata.Metadata;
@@ -190,7 +191,13 @@ public final class World {
     NodeWatch watch(Metadata through, Duration lostAfter, Duration returnAfter) {
         return new NodeWatch(
                 new BlockingMetadata(through, repair.callTimeout()),
-                new NodeWatch.NodeChecks(id -> node(id.value()).up, id -> false, id -> node(id.value()).up, id -> true),
+                new NodeWatch.NodeChecks(
+                        id -> node(id.value()).up,
+                        id -> false,
+                        id -> node(id.value()).up,
+                        id -> true,
+                        any -> false,
+                        NodeId::toString),
                 Set::of,
                 settings(lostAfter, returnAfter),
                 () -> nowNanos,
@@ -330,7 +337,7 @@ public final class World {
     }
 
     void commit(String key, BlobId blob, int wanted, List<ChunkRecord> chunks) {
-        blockingMetadata.submit(new Command.PutObject(
+        blockingMetadata.submit(Commands.putObject(
                 BUCKET,
                 ObjectKey.of(key),
                 chunks.stream().filter(chunk -> !chunk.isParity()).count() * CHUNK_BYTES,

@@ -70,7 +70,17 @@ class ClusterPlanTest {
     @Test
     void writesValidConfiguration() throws Exception {
         ClusterPlan plan = new ClusterPlan(
-                3, 2, 3, 2, 20_000, 256, Map.of("flare.chunk-size", "1MiB"), List.of(), Network.LOOPBACK);
+                3,
+                2,
+                3,
+                2,
+                20_000,
+                256,
+                Map.of("flare.chunk-size", "1MiB"),
+                List.of(),
+                Network.LOOPBACK,
+                false,
+                Set.of());
         ClusterDirectory directory = new ClusterDirectory(root.resolve("a \"b\""));
         directory.write(plan);
 
@@ -93,7 +103,7 @@ class ClusterPlanTest {
     @Test
     void namespacedNodesHaveOwnAddressesAndCredentials() throws Exception {
         Network network = Network.separate(root);
-        ClusterPlan plan = new ClusterPlan(2, 2, 1, 2, 8000, 256, Map.of(), List.of(), network);
+        ClusterPlan plan = new ClusterPlan(2, 2, 1, 2, 8000, 256, Map.of(), List.of(), network, false, Set.of());
         ClusterDirectory directory = new ClusterDirectory(root);
         directory.write(plan);
 
@@ -129,7 +139,8 @@ class ClusterPlanTest {
             strings = {"flare", "pekko.loglevel", "flare.http.port", "flare.data-nodes.0", "flare.Copies", "flare.a\nb"
             })
     void rejectsInvalidAndDerivedSettings(String key) {
-        assertThatThrownBy(() -> new ClusterPlan(1, 1, 1, 1, 8000, 256, Map.of(key, "1"), List.of(), Network.LOOPBACK))
+        assertThatThrownBy(() -> new ClusterPlan(
+                        1, 1, 1, 1, 8000, 256, Map.of(key, "1"), List.of(), Network.LOOPBACK, false, Set.of()))
                 .isInstanceOf(LocalClusterException.class)
                 .hasMessageContaining("--set " + key + " is not allowed");
     }
@@ -172,7 +183,8 @@ class ClusterPlanTest {
     }
 
     private static ClusterPlan plan(int api, int data, int peers, int copies, int port) {
-        return new ClusterPlan(api, data, peers, copies, port, 256, Map.of(), List.of(), Network.LOOPBACK);
+        return new ClusterPlan(
+                api, data, peers, copies, port, 256, Map.of(), List.of(), Network.LOOPBACK, false, Set.of());
     }
 
     private static Settings settings(Path file) {

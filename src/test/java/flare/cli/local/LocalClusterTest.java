@@ -22,6 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -89,7 +90,17 @@ class LocalClusterTest {
     @Test
     void reportsExitedNodeInsteadOfNodesWaitingForIt() throws IOException {
         ClusterPlan plan = new ClusterPlan(
-                3, 1, 3, 1, freeBase(), 160, Map.of(), List.of("-XX:TieredStopAtLevel=1"), Network.LOOPBACK);
+                3,
+                1,
+                3,
+                1,
+                freeBase(),
+                160,
+                Map.of(),
+                List.of("-XX:TieredStopAtLevel=1"),
+                Network.LOOPBACK,
+                false,
+                Set.of());
         ClusterDirectory cluster = new ClusterDirectory(directory);
         cluster.write(plan);
         Files.createFile(cluster.data(plan.node("api-2")).resolve("meta"));
@@ -102,7 +113,8 @@ class LocalClusterTest {
 
     @Test
     void rejectsConflictingOptionsOnResume() {
-        ClusterPlan plan = new ClusterPlan(1, 1, 1, 1, 21_000, 160, Map.of(), List.of(), Network.LOOPBACK);
+        ClusterPlan plan =
+                new ClusterPlan(1, 1, 1, 1, 21_000, 160, Map.of(), List.of(), Network.LOOPBACK, false, Set.of());
         new ClusterDirectory(directory).write(plan);
 
         assertThat(run("up", "--api", "3", "--data", "1", "--tls")).isEqualTo(1);
@@ -119,7 +131,17 @@ class LocalClusterTest {
     @Test
     void acceptsNewSettingsWhileStopped() throws IOException {
         ClusterPlan plan = new ClusterPlan(
-                1, 1, 1, 1, freeBase(), 160, Map.of("flare.typo", "1"), List.of("-XX:Typo=1"), Network.LOOPBACK);
+                1,
+                1,
+                1,
+                1,
+                freeBase(),
+                160,
+                Map.of("flare.typo", "1"),
+                List.of("-XX:Typo=1"),
+                Network.LOOPBACK,
+                false,
+                Set.of());
         ClusterDirectory cluster = new ClusterDirectory(directory);
         cluster.write(plan);
 
@@ -146,7 +168,8 @@ class LocalClusterTest {
 
     @Test
     void doesNotStartPeerThatLostItsMetadata() throws IOException {
-        ClusterPlan plan = new ClusterPlan(3, 1, 3, 1, freeBase(), 160, Map.of(), List.of(), Network.LOOPBACK);
+        ClusterPlan plan =
+                new ClusterPlan(3, 1, 3, 1, freeBase(), 160, Map.of(), List.of(), Network.LOOPBACK, false, Set.of());
         ClusterDirectory cluster = new ClusterDirectory(directory);
         cluster.write(plan);
         for (LocalNode node : plan.nodes()) {
@@ -176,7 +199,8 @@ class LocalClusterTest {
 
     @Test
     void doesNotForgetRunningNode() throws IOException {
-        ClusterPlan plan = new ClusterPlan(1, 2, 1, 1, 21_000, 160, Map.of(), List.of(), Network.LOOPBACK);
+        ClusterPlan plan =
+                new ClusterPlan(1, 2, 1, 1, 21_000, 160, Map.of(), List.of(), Network.LOOPBACK, false, Set.of());
         ClusterDirectory cluster = new ClusterDirectory(directory);
         cluster.write(plan);
         LocalNode node = plan.node("data-2");
@@ -194,7 +218,8 @@ class LocalClusterTest {
 
     @Test
     void aPidOfAnotherProgramIsNotTheNode() throws IOException {
-        ClusterPlan plan = new ClusterPlan(1, 1, 1, 1, 21_000, 160, Map.of(), List.of(), Network.LOOPBACK);
+        ClusterPlan plan =
+                new ClusterPlan(1, 1, 1, 1, 21_000, 160, Map.of(), List.of(), Network.LOOPBACK, false, Set.of());
         ClusterDirectory cluster = new ClusterDirectory(directory);
         cluster.write(plan);
         LocalNode node = plan.node("data-1");
@@ -209,7 +234,8 @@ class LocalClusterTest {
         Path link = Files.createSymbolicLink(directory.resolve("link"), real);
         assertThat(new ClusterDirectory(link.resolve("new/one")).root()).isEqualTo(real.resolve("new/one"));
 
-        ClusterPlan plan = new ClusterPlan(1, 1, 1, 1, 21_000, 160, Map.of(), List.of(), Network.LOOPBACK);
+        ClusterPlan plan =
+                new ClusterPlan(1, 1, 1, 1, 21_000, 160, Map.of(), List.of(), Network.LOOPBACK, false, Set.of());
         ClusterDirectory cluster = new ClusterDirectory(link);
         cluster.write(plan);
         LocalNode node = plan.node("data-1");

@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -19,7 +20,8 @@ class NodeProcessTest {
     /** A process is identified by its command line, which is briefly empty after each exec. */
     @Test
     void findsProcessImmediatelyAfterStart() throws Exception {
-        ClusterPlan plan = new ClusterPlan(1, 1, 1, 1, 20_000, 256, Map.of(), List.of(), Network.LOOPBACK);
+        ClusterPlan plan =
+                new ClusterPlan(1, 1, 1, 1, 20_000, 256, Map.of(), List.of(), Network.LOOPBACK, false, Set.of());
         ClusterDirectory directory = new ClusterDirectory(root);
         directory.write(plan);
         LocalNode node = plan.node("api-1");

@@ -2,7 +2,6 @@ package flare.cli.migrate;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
-import flare.sync.client.Md5;
 import flare.util.Hashes;
 import java.io.IOException;
 import java.net.InetAddress;

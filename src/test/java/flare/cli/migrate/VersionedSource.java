@@ -1,7 +1,6 @@
 package flare.cli.migrate;
 
 import flare.model.PercentCode;
-import flare.sync.client.Md5;
 import flare.testing.FakeHttpServer;
 import flare.testing.FakeHttpServer.Request;
 import flare.testing.FakeHttpServer.Response;

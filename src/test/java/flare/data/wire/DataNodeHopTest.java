@@ -332,8 +332,8 @@ class DataNodeHopTest {
     @Test
     void doesNotReportANodeWithAnotherSecretAsHealthy() {
         ClusterSecret other = ClusterSecret.of("another secret for tests, 32 bytes and more");
-        try (DataNodeClients strangers =
-                new DataNodeClients(port.system, port.credentials(other, NodePort.CLUSTER), port.settings)) {
+        try (DataNodeClients strangers = new DataNodeClients(
+                port.system, port.credentials(other, NodePort.CLUSTER), port.settings, Optional.empty())) {
             assertKind(Kind.REFUSED, strangers.at(port.fake.uuid, port.url()).health());
             assertKind(Kind.REFUSED, strangers.identify(port.url()));
         }
@@ -349,7 +349,8 @@ class DataNodeHopTest {
         ListAppender<ILoggingEvent> log = new ListAppender<>();
         log.start();
         logger.addAppender(log);
-        try (DataNodeClients strangers = new DataNodeClients(port.system, credentials, port.settings)) {
+        try (DataNodeClients strangers =
+                new DataNodeClients(port.system, credentials, port.settings, Optional.empty())) {
             new SecretMismatchLog(credentials).failed(port.url(), new IllegalStateException("connection refused"));
             assertThat(log.list).isEmpty();
             for (int i = 0; i < 3; i++) {

@@ -11,6 +11,7 @@ import flare.http.token.NodeToken;
 import java.net.URI;
 import java.time.Clock;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
@@ -45,7 +46,7 @@ final class NodePort implements AutoCloseable {
                         .withFallback(ConfigFactory.parseResources("flare-pekko.conf"))
                         .withFallback(ConfigFactory.load()));
         this.server = bind(0);
-        this.clients = new DataNodeClients(system, credentials(SECRET, CLUSTER), settings);
+        this.clients = new DataNodeClients(system, credentials(SECRET, CLUSTER), settings, Optional.empty());
     }
 
     HttpServer bind(int port) {
@@ -79,7 +80,7 @@ final class NodePort implements AutoCloseable {
 
     /** Returns clients that use the given clock. */
     DataNodeClients clientsBy(Clock clock) {
-        return new DataNodeClients(system, credentials(SECRET, CLUSTER, clock), settings);
+        return new DataNodeClients(system, credentials(SECRET, CLUSTER, clock), settings, Optional.empty());
     }
 
     URI url() {

@@ -66,7 +66,7 @@ class SecretRotationTest {
                             port.system, node, secret.secret(), cluster -> {}, port.settings, Clock.systemUTC())
                     .bind("127.0.0.1", 0));
             clients = new DataNodeClients(
-                    port.system, port.credentials(secret.secret(), NodePort.CLUSTER), port.settings);
+                    port.system, port.credentials(secret.secret(), NodePort.CLUSTER), port.settings, Optional.empty());
         }
 
         void call(Member other) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import flare.metadata.ChangeCommand;
 import flare.metadata.Command;
+import flare.metadata.Commands;
 import flare.metadata.InMemoryMetadata;
 import flare.model.BucketId;
 import flare.model.Cause;
@@ -47,7 +48,7 @@ class ChangeCausesTest {
     void anAnnouncedVersionIsSentForEveryBucketAndNeedsLevel13() {
         VersionAnnouncement announcement = new VersionAnnouncement();
         Cause cause = new Cause("ann", "::1", "id", "CopyObject", "").withAnnouncedVersion(announcement.announce());
-        Command.PutObject put = new Command.PutObject(
+        Command.PutObject put = Commands.putObject(
                 new BucketId(1),
                 ObjectKey.of("key"),
                 0,

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import flare.config.ObjectSettings;
 import flare.metadata.Command;
 import flare.metadata.CommandTypes;
+import flare.metadata.Commands;
 import flare.metadata.FeatureLevel;
 import flare.metadata.WorkerCursor;
 import flare.metadata.rows.Family;
@@ -106,7 +107,7 @@ final class EntryCodecTest {
                 .map(chunk -> new Command.FreedCopy(new NodeId(Integer.MAX_VALUE), chunk.id(), Long.MAX_VALUE))
                 .toList()));
         Command.NewContent.Blob content = new Command.NewContent.Blob(blob, 2, chunks);
-        commands.add(new Command.PutObject(
+        commands.add(Commands.putObject(
                 new BucketId(Long.MAX_VALUE),
                 ObjectKey.of("€".repeat(300)),
                 chunks.size() * ObjectSettings.MAX_CHUNK.bytes(),

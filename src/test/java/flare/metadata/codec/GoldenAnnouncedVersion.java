@@ -2,6 +2,7 @@ package flare.metadata.codec;
 
 import flare.metadata.ChangeCommand;
 import flare.metadata.Command;
+import flare.metadata.Commands;
 import flare.model.BucketId;
 import flare.model.BucketName;
 import flare.model.Cause;
@@ -28,7 +29,7 @@ final class GoldenAnnouncedVersion {
         BucketId bucket = new BucketId(3);
         Cause cause = new Cause("ann", "::1", "id", "CopyObject", "")
                 .withAnnouncedVersion(Optional.of(VersionId.parse("6f1c2a9e-0b7d-4c55-9a3e-2d8f4b6c7e10")));
-        Command.PutObject put = new Command.PutObject(
+        Command.PutObject put = Commands.putObject(
                 bucket,
                 ObjectKey.of("key"),
                 0,

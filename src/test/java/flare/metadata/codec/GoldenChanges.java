@@ -2,6 +2,7 @@ package flare.metadata.codec;
 
 import flare.metadata.ChangeCommand;
 import flare.metadata.Command;
+import flare.metadata.Commands;
 import flare.model.BucketId;
 import flare.model.BucketInfo.Document;
 import flare.model.BucketName;
@@ -43,10 +44,10 @@ final class GoldenChanges {
 
     static EntryCodec.Entry entry() {
         Document rules = new Document("<Rules/>".getBytes(StandardCharsets.UTF_8));
-        SubscriptionId hook = SubscriptionId.notification(BUCKET, HOOK);
+        SubscriptionId hook = new SubscriptionId(BUCKET, HOOK, Optional.empty());
         ObjectAttributes attributes =
                 new ObjectAttributes(Optional.of("text/plain"), Map.of("expires", "0"), Map.of("a", "1"));
-        Command.PutObject put = new Command.PutObject(
+        Command.PutObject put = Commands.putObject(
                 BUCKET, KEY, 1, "etag", attributes, new Command.NewContent.Inline(new byte[1]), WriteCondition.NONE);
         long term = Golden.SECOND.term();
         List<Command<?>> commands = List.of(
@@ -129,7 +130,7 @@ final class GoldenChanges {
                 time.plusSeconds(1),
                 time.plusSeconds(2));
         return new ChangeCommand.Progress(
-                SubscriptionId.replication(BUCKET, SITE, REMOTE),
+                new SubscriptionId(BUCKET, SITE, Optional.of(REMOTE)),
                 revision,
                 2,
                 Optional.of(new ChangeCommand.ScanProgress(revision, Optional.of(KEY), 5, true, true)),

@@ -64,7 +64,8 @@ final class GoldenEncrypted {
                 "master-" + number,
                 "file-1",
                 "ab".repeat(WrappedKey.BYTES),
-                Instant.ofEpochMilli(GoldenEntry.STAMP_MILLIS));
+                Instant.ofEpochMilli(GoldenEntry.STAMP_MILLIS),
+                MasterKey.UNNAMED);
     }
 
     private static ObjectExtras extras(int key) {
@@ -84,9 +85,18 @@ final class GoldenEncrypted {
                         extras(1),
                         new NewContent.Encrypted(
                                 new NewContent.Inline(new byte[1 + CiphertextSize.TAG_BYTES]), new Salt(1, 2)),
-                        WriteCondition.NONE),
+                        WriteCondition.NONE,
+                        Optional.empty()),
                 new Command.PutObject(
-                        BUCKET, LARGE, SIZE, "etag", ObjectAttributes.NONE, extras(2), blob(100), WriteCondition.NONE),
+                        BUCKET,
+                        LARGE,
+                        SIZE,
+                        "etag",
+                        ObjectAttributes.NONE,
+                        extras(2),
+                        blob(100),
+                        WriteCondition.NONE,
+                        Optional.empty()),
                 new Command.CreateUpload(
                         BUCKET,
                         UPLOAD.key(),
@@ -108,7 +118,8 @@ final class GoldenEncrypted {
                         List.of(new Command.PartRef(1, FIRST + 5), new Command.PartRef(2, FIRST + 6)),
                         "whole-2",
                         Optional.empty(),
-                        WriteCondition.NONE),
+                        WriteCondition.NONE,
+                        Optional.empty()),
                 new Command.CopyObject(
                         new Command.CopySource(BUCKET, UPLOAD.key(), Optional.empty(), FIRST + 7),
                         BUCKET,

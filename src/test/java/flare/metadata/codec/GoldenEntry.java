@@ -2,6 +2,7 @@ package flare.metadata.codec;
 
 import flare.metadata.ClusterSettings;
 import flare.metadata.Command;
+import flare.metadata.Commands;
 import flare.metadata.state.ReplicatedState.Position;
 import flare.model.BlobId;
 import flare.model.BucketId;
@@ -52,7 +53,7 @@ final class GoldenEntry {
                 new Command.OpenSession(new UUID(41, 42), Optional.of(url), 1),
                 new Command.CreateBucket(new BucketName("second")),
                 new Command.DeleteBucket(new BucketId(9)),
-                new Command.PutObject(
+                Commands.putObject(
                         bucket,
                         key,
                         (1 << 20) + 5,
@@ -60,7 +61,7 @@ final class GoldenEntry {
                         attributes,
                         new Command.NewContent.Blob(blob, 2, chunks),
                         condition),
-                new Command.PutObject(
+                Commands.putObject(
                         bucket,
                         ObjectKey.of("inline"),
                         3,

@@ -1,6 +1,7 @@
 package flare.metadata.codec;
 
 import flare.metadata.Command;
+import flare.metadata.Commands;
 import flare.metadata.HistoryCommand;
 import flare.model.BucketId;
 import flare.model.BucketInfo.Document;
@@ -90,7 +91,7 @@ final class GoldenHistory {
     }
 
     private long put(String key, int size) {
-        return add(new Command.PutObject(
+        return add(Commands.putObject(
                 BUCKET,
                 ObjectKey.of(key),
                 size,

@@ -69,7 +69,8 @@ final class GoldenLifecycle {
                 ObjectAttributes.NONE,
                 ObjectExtras.NONE.withTags(Map.of("tag", "one")),
                 new Command.NewContent.Inline(new byte[1]),
-                WriteCondition.NONE);
+                WriteCondition.NONE,
+                Optional.empty());
     }
 
     private static LifecycleRules rules() {

@@ -45,7 +45,8 @@ final class GoldenLocks {
                         ObjectAttributes.NONE,
                         ObjectExtras.NONE.withLock(lock),
                         new Command.NewContent.Inline(new byte[1]),
-                        WriteCondition.NONE),
+                        WriteCondition.NONE,
+                        Optional.empty()),
                 new Command.SetObjectLock(
                         BUCKET, new BucketLock(Optional.of(new DefaultRetention(Mode.GOVERNANCE, 0, 2)))),
                 new Command.SetRetention(

@@ -54,7 +54,8 @@ final class GoldenNamedKeys {
                 ObjectAttributes.NONE,
                 extras,
                 new NewContent.Encrypted(new NewContent.Inline(new byte[1 + CiphertextSize.TAG_BYTES]), new Salt(1, 2)),
-                WriteCondition.NONE);
+                WriteCondition.NONE,
+                Optional.empty());
         return List.of(
                 new Command.CreateBucket(new BucketName("named"), "", Map.of(DocumentKind.ENCRYPTION, rule), false),
                 new Command.SetMasterKeys(

@@ -2,6 +2,7 @@ package flare.metadata.codec;
 
 import flare.metadata.CodedBlobs;
 import flare.metadata.Command;
+import flare.metadata.Commands;
 import flare.model.BlobId;
 import flare.model.BucketId;
 import flare.model.ChunkId;
@@ -48,8 +49,8 @@ final class GoldenRecoding {
         Command.NewContent.Blob successor =
                 CodedBlobs.of(SUCCESSOR, new Coding(2, 1), SIZE, 100, ordinal -> List.of(new NodeId(1 + ordinal % 3)));
         commands.addAll(List.of(
-                new Command.PutObject(BUCKET, KEY, SIZE, "e", ObjectAttributes.NONE, old, WriteCondition.NONE),
-                new Command.CopyObject(
+                Commands.putObject(BUCKET, KEY, SIZE, "e", ObjectAttributes.NONE, old, WriteCondition.NONE),
+                Commands.copyObject(
                         new Command.CopySource(BUCKET, KEY, Optional.empty(), version),
                         BUCKET,
                         ObjectKey.of("shared"),

@@ -26,7 +26,8 @@ final class GoldenRename {
                 ObjectAttributes.NONE,
                 ObjectExtras.NONE,
                 new Command.NewContent.Inline(new byte[1]),
-                WriteCondition.NONE);
+                WriteCondition.NONE,
+                Optional.empty());
         Command<?> rename = new Command.RenameObject(
                 new Command.CopySource(bucket, old, Optional.empty(), version),
                 ObjectKey.of("new"),

@@ -1,6 +1,7 @@
 package flare.metadata.codec;
 
 import flare.metadata.Command;
+import flare.metadata.Commands;
 import flare.metadata.ProvisionalGap;
 import flare.model.BucketId;
 import flare.model.BucketName;
@@ -49,7 +50,7 @@ final class GoldenResetTime {
         var retention = new Retention(Mode.COMPLIANCE, Instant.ofEpochMilli(millis + 1));
         commands.addAll(List.of(
                 new Command.CreateBucket(new BucketName("locked"), "", Map.of(), true),
-                new Command.PutObject(bucket, key, 1, "e", ObjectAttributes.NONE, content, WriteCondition.NONE),
+                Commands.putObject(bucket, key, 1, "e", ObjectAttributes.NONE, content, WriteCondition.NONE),
                 new Command.SetRetention(bucket, key, Optional.empty(), Optional.of(retention), false)));
         return new EntryCodec.Entry(
                 millis,

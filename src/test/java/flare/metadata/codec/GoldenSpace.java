@@ -1,6 +1,7 @@
 package flare.metadata.codec;
 
 import flare.metadata.Command;
+import flare.metadata.Commands;
 import flare.model.BlobId;
 import flare.model.BucketId;
 import flare.model.ByteRange;
@@ -36,8 +37,8 @@ final class GoldenSpace {
                 new Command.CountSpace(2, 3),
                 new Command.CountSpace(100, 3),
                 new Command.SetVersioning(bucket, true),
-                new Command.PutObject(bucket, key, 400, "e", ObjectAttributes.NONE, content, WriteCondition.NONE),
-                new Command.PutObject(
+                Commands.putObject(bucket, key, 400, "e", ObjectAttributes.NONE, content, WriteCondition.NONE),
+                Commands.putObject(
                         bucket,
                         key,
                         3,
@@ -58,7 +59,8 @@ final class GoldenSpace {
                         new Command.CopySource(bucket, key, Optional.of(new VersionId(version(4))), version(4)),
                         new ByteRange(100, 50),
                         Optional.empty(),
-                        Optional.empty()),
+                        Optional.empty(),
+                        List.of()),
                 new Command.DeleteObject(bucket, key, Optional.of(new VersionId(version(4))), WriteCondition.NONE),
                 new Command.AbandonCopy(new ChunkId(new BlobId(1, 7), 1), new NodeId(2), 1));
         List<Envelope> envelopes = new ArrayList<>();

@@ -3,6 +3,7 @@ package flare.metadata.codec;
 import flare.metadata.ClusterSettings;
 import flare.metadata.CodedBlobs;
 import flare.metadata.Command;
+import flare.metadata.Commands;
 import flare.model.BlobId;
 import flare.model.BucketId;
 import flare.model.ChunkId;
@@ -53,7 +54,7 @@ final class GoldenStripes {
                 new Command.SetCoding(
                         new CodingPolicy(Optional.empty(), true, FailureDomain.ZONE), OptionalLong.empty()),
                 new Command.SetCoding(policy, OptionalLong.of(Golden.SECOND.term())),
-                new Command.PutObject(
+                Commands.putObject(
                         new BucketId(1),
                         ObjectKey.of("coded"),
                         250,

@@ -1,6 +1,7 @@
 package flare.metadata.codec;
 
 import flare.metadata.Command;
+import flare.metadata.Commands;
 import flare.model.BlobId;
 import flare.model.BucketId;
 import flare.model.BucketInfo.Document;
@@ -62,7 +63,7 @@ final class GoldenVersions {
                 put(small, 1, ObjectExtras.NONE),
                 new Command.SetVersioning(BUCKET, true),
                 put(content, 4, extras),
-                new Command.CopyObject(
+                Commands.copyObject(
                         new Command.CopySource(BUCKET, KEY, Optional.of(new VersionId(version(2))), version(2)),
                         new BucketId(1),
                         KEY,
@@ -98,20 +99,23 @@ final class GoldenVersions {
                         new Command.CopySource(BUCKET, KEY, Optional.of(new VersionId(version(2))), version(2)),
                         new ByteRange(1, 2),
                         Optional.of("q"),
-                        extras.checksum()),
+                        extras.checksum(),
+                        List.of()),
                 new Command.CopyPart(
                         UPLOAD,
                         3,
                         new Command.CopySource(BUCKET, KEY, Optional.of(VersionId.NULL), version(0)),
                         new ByteRange(0, 1),
                         Optional.empty(),
-                        Optional.empty()),
+                        Optional.empty(),
+                        List.of()),
                 new Command.CompleteUpload(
                         UPLOAD,
                         List.of(new Command.PartRef(1, version(11)), new Command.PartRef(2, version(13))),
                         "m-2",
                         extras.checksum(),
-                        WriteCondition.NONE),
+                        WriteCondition.NONE,
+                        Optional.empty()),
                 new Command.CreateUpload(
                         BUCKET,
                         KEY,
@@ -129,7 +133,7 @@ final class GoldenVersions {
                 new Command.PutPart(
                         new UploadRef(BUCKET, KEY, new UploadId(version(17))), 9, 1, "p", Optional.empty(), small),
                 new Command.AbortUpload(new UploadRef(BUCKET, KEY, new UploadId(version(16)))),
-                new Command.ExpireUploads(List.of(new UploadId(version(17))), 5, 3)));
+                new Command.ExpireUploads(List.of(new UploadId(version(17))), 5, 3, 0)));
     }
 
     /** Returns the version number of the command at this index in the entry. */
@@ -139,6 +143,6 @@ final class GoldenVersions {
 
     private static Command.PutObject put(Command.NewContent content, long size, ObjectExtras extras) {
         return new Command.PutObject(
-                BUCKET, KEY, size, "e", ObjectAttributes.NONE, extras, content, WriteCondition.NONE);
+                BUCKET, KEY, size, "e", ObjectAttributes.NONE, extras, content, WriteCondition.NONE, Optional.empty());
     }
 }

@@ -4,10 +4,12 @@ import static flare.testing.DiskFailures.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import flare.config.Settings;
+import flare.metadata.ChangeSignal;
 import flare.metadata.ClusterSettings;
 import flare.metadata.ClusterState;
 import flare.metadata.Command;
 import flare.metadata.Command.NewContent;
+import flare.metadata.Commands;
 import flare.metadata.FeatureLevel;
 import flare.metadata.Query;
 import flare.metadata.RaftStatus;
@@ -104,7 +106,8 @@ public final class DiskProcess implements AutoCloseable {
                 system,
                 options(),
                 new RaftMetadata.Disks(disks, cluster, Set.of(), waiting -> step = waiting, advertise),
-                new RatisNode.Replicated(opener, Clock.systemUTC(), RaftTransport.plain()),
+                new RatisNode.Replicated(
+                        opener, Clock.systemUTC(), RaftTransport.plain(), new ChangeSignal(System::nanoTime)),
                 cache,
                 failures::add));
     }
@@ -126,7 +129,8 @@ public final class DiskProcess implements AutoCloseable {
     RaftMetadata.Options options() {
         Settings all = Settings.load(
                 "flare.cluster-secret = " + "s".repeat(40) + ", flare.raft { reserve = 0, " + settings + " }");
-        return new RaftMetadata.Options(all.raft(), all.session(), formerDirectory(), "127.0.0.1", OptionalInt.empty());
+        return new RaftMetadata.Options(
+                all.raft(), all.session(), formerDirectory(), "127.0.0.1", OptionalInt.empty(), RaftTransport.plain());
     }
 
     void initialize() throws Exception {
@@ -239,7 +243,7 @@ public final class DiskProcess implements AutoCloseable {
 
     public CompletionStage<?> submitPut(String key, long value) {
         return metadata()
-                .submit(new Command.PutObject(
+                .submit(Commands.putObject(
                         bucket.orElseThrow(),
                         ObjectKey.of(key),
                         1,

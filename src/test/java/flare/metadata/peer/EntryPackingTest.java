@@ -3,6 +3,7 @@ package flare.metadata.peer;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import flare.metadata.Command;
+import flare.metadata.Commands;
 import flare.metadata.peer.ScriptedLog.Proposal;
 import flare.model.BlobId;
 import flare.model.BucketId;
@@ -133,7 +134,7 @@ class EntryPackingTest extends MetadataActorFixture {
     }
 
     private static Command<?> withHeaders(int chars) {
-        return new Command.PutObject(
+        return Commands.putObject(
                 new BucketId(1),
                 ObjectKey.of("key"),
                 0,
@@ -149,7 +150,7 @@ class EntryPackingTest extends MetadataActorFixture {
         List<ChunkRecord> chunks = IntStream.rangeClosed(0, bytes / CHUNK_BYTES)
                 .mapToObj(i -> new ChunkRecord(new ChunkId(blob, i), 1, -1, List.of(new NodeId(1))))
                 .toList();
-        return new Command.PutObject(
+        return Commands.putObject(
                 new BucketId(1),
                 ObjectKey.of("key"),
                 chunks.size(),

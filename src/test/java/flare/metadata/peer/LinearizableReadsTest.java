@@ -3,6 +3,7 @@ package flare.metadata.peer;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import flare.config.Settings;
+import flare.metadata.ChangeSignal;
 import flare.metadata.Query;
 import flare.metadata.group.RaftTransport;
 import flare.metadata.raft.BarePeer;
@@ -56,7 +57,8 @@ class LinearizableReadsTest {
         RatisNode.Replicated replicated = new RatisNode.Replicated(
                 state -> RocksState.open(state, new StoreMemory(1 << 20, 1 << 20)),
                 Clock.systemUTC(),
-                RaftTransport.plain());
+                RaftTransport.plain(),
+                new ChangeSignal(System::nanoTime));
         return new OpenPeer(
                 BarePeer.start(
                         Settings.load("flare.raft.port = 0").raft(), directory, "127.0.0.1", replicated, failure -> {}),

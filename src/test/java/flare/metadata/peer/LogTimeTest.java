@@ -8,6 +8,7 @@ import static org.awaitility.Awaitility.await;
 import flare.metadata.Command;
 import flare.metadata.NewCluster;
 import flare.metadata.Query;
+import flare.metadata.group.RaftTransport;
 import flare.model.BucketName;
 import flare.testing.FreePorts;
 import flare.testing.SetClock;
@@ -128,7 +129,8 @@ class LogTimeTest {
                             RaftCluster.sessions(),
                             root.resolve(name),
                             "127.0.0.1",
-                            OptionalInt.empty()),
+                            OptionalInt.empty(),
+                            RaftTransport.plain()),
                     clock,
                     failure -> {
                         throw new AssertionError(failure);

@@ -9,6 +9,7 @@ import flare.metadata.NewCluster;
 import flare.metadata.Query;
 import flare.metadata.RaftPeerView;
 import flare.metadata.files.StoppedPeer;
+import flare.metadata.group.RaftTransport;
 import flare.model.BucketName;
 import flare.util.io.DurableFiles;
 import java.io.IOException;
@@ -266,7 +267,12 @@ class MetadataRecoveryTest {
         return RaftMetadata.start(
                 cluster.system,
                 new RaftMetadata.Options(
-                        cluster.settings(peer), RaftCluster.sessions(), directory, "127.0.0.1", OptionalInt.empty()),
+                        cluster.settings(peer),
+                        RaftCluster.sessions(),
+                        directory,
+                        "127.0.0.1",
+                        OptionalInt.empty(),
+                        RaftTransport.plain()),
                 Clock.systemUTC(),
                 failure -> cluster.failures.put(peer, failure));
     }

@@ -264,7 +264,7 @@ class PeerPlanTest {
 
     private static SlotState slot(
             int index, SlotState.Phase phase, FoundPeer found, Optional<String> id, boolean joining, double freeShare) {
-        Disk disk = new Disk(index, Path.of("disk-" + index), "volume-" + index, 1);
+        Disk disk = new Disk(index, Path.of("disk-" + index), "volume-" + index, "volume-" + index, 1, false);
         return slot(disk, phase, found, id, joining, freeShare);
     }
 

@@ -2,6 +2,7 @@ package flare.metadata.peer;
 
 import flare.config.RaftSettings;
 import flare.config.SessionSettings;
+import flare.metadata.ChangeSignal;
 import flare.metadata.group.RaftTransport;
 import flare.metadata.raft.LiveState;
 import flare.metadata.raft.RatisNode;
@@ -110,8 +111,13 @@ public final class RaftCluster implements AutoCloseable {
     public RaftMetadata start(String peer) throws IOException {
         RaftMetadata metadata = RaftMetadata.start(
                 system,
-                new RaftMetadata.Options(settings(peer), sessions(), directory(peer), bind, OptionalInt.empty()),
-                new RatisNode.Replicated(openers.apply(peer), Clock.systemUTC(), RaftTransport.plain()),
+                new RaftMetadata.Options(
+                        settings(peer), sessions(), directory(peer), bind, OptionalInt.empty(), RaftTransport.plain()),
+                new RatisNode.Replicated(
+                        openers.apply(peer),
+                        Clock.systemUTC(),
+                        RaftTransport.plain(),
+                        new ChangeSignal(System::nanoTime)),
                 failure -> failures.put(peer, failure));
         running.put(peer, metadata);
         return metadata;

@@ -6,9 +6,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import flare.background.worker.BlockingMetadata;
+import flare.metadata.ChangeSignal;
 import flare.metadata.ClusterSettings;
 import flare.metadata.Command;
 import flare.metadata.Command.NewContent;
+import flare.metadata.Commands;
 import flare.metadata.FeatureLevel;
 import flare.metadata.FsckReport;
 import flare.metadata.NewCluster;
@@ -188,7 +190,8 @@ class RaftOverRocksTest {
         assertThatThrownBy(() -> RaftMetadata.start(
                         system,
                         options(),
-                        new RatisNode.Replicated(opener, Clock.systemUTC(), RaftTransport.plain()),
+                        new RatisNode.Replicated(
+                                opener, Clock.systemUTC(), RaftTransport.plain(), new ChangeSignal(System::nanoTime)),
                         failure -> {
                             throw new AssertionError(failure);
                         }))
@@ -251,7 +254,7 @@ class RaftOverRocksTest {
     private static CompletableFuture<ObjectInfo> put(
             RaftMetadata metadata, BucketId bucket, String key, WriteCondition condition) {
         byte[] bytes = {1, 2, 3, 4};
-        return metadata.submit(new Command.PutObject(
+        return metadata.submit(Commands.putObject(
                         bucket,
                         ObjectKey.of(key),
                         bytes.length,
@@ -268,7 +271,8 @@ class RaftOverRocksTest {
                 RaftCluster.sessions(),
                 directory,
                 "127.0.0.1",
-                OptionalInt.empty());
+                OptionalInt.empty(),
+                RaftTransport.plain());
     }
 
     private RaftMetadata start() throws IOException {

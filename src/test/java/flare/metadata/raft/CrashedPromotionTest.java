@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import flare.metadata.ChangeSignal;
 import flare.metadata.files.FoundPeer;
 import flare.metadata.files.StoppedPeer;
 import flare.metadata.group.RaftTransport;
@@ -259,8 +260,8 @@ class CrashedPromotionTest {
     }
 
     private RatisNode start(String name) throws IOException {
-        RatisNode.Replicated replicated =
-                new RatisNode.Replicated(LedgerState::open, Clock.systemUTC(), RaftTransport.plain());
+        RatisNode.Replicated replicated = new RatisNode.Replicated(
+                LedgerState::open, Clock.systemUTC(), RaftTransport.plain(), new ChangeSignal(System::nanoTime));
         nodes.put(
                 name,
                 BarePeer.start(

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import flare.metadata.ChangeSignal;
 import flare.metadata.files.FoundPeer;
 import flare.metadata.group.Membership;
 import flare.metadata.group.RaftMembers;
@@ -179,7 +180,11 @@ class FailedReplacementTest {
         PeerStart start = new PeerStart(
                 cluster.settings("a"),
                 "127.0.0.1",
-                new RatisNode.Replicated(LedgerState::open, Clock.systemUTC(), RaftTransport.plain()),
+                new RatisNode.Replicated(
+                        LedgerState::open,
+                        Clock.systemUTC(),
+                        RaftTransport.plain(),
+                        new ChangeSignal(System::nanoTime)),
                 new LocalGroup("a", Clock.systemUTC(), root, false, List::of),
                 List::of,
                 failure -> {});
@@ -198,8 +203,8 @@ class FailedReplacementTest {
     private boolean startAndAsk(RaftCluster cluster, String candidate, long term, Consumer<ThreadGroup> beforeRequest)
             throws IOException {
         UUID group = UUID.fromString(group("a").getFileName().toString());
-        RatisNode.Replicated replicated =
-                new RatisNode.Replicated(LedgerState::open, Clock.systemUTC(), RaftTransport.plain());
+        RatisNode.Replicated replicated = new RatisNode.Replicated(
+                LedgerState::open, Clock.systemUTC(), RaftTransport.plain(), new ChangeSignal(System::nanoTime));
         try (RatisNode voter = BarePeer.start(
                         cluster.settings("a"),
                         cluster.directory("a"),

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import flare.harness.LoopImage;
 import flare.harness.Programs;
+import flare.metadata.ChangeSignal;
 import flare.metadata.files.FoundPeer;
 import flare.metadata.group.RaftTransport;
 import flare.metadata.peer.DiskProcess;
@@ -190,7 +191,8 @@ class LostVotesTest {
                             return state;
                         },
                         Clock.systemUTC(),
-                        RaftTransport.plain()),
+                        RaftTransport.plain(),
+                        new ChangeSignal(System::nanoTime)),
                 // The peer is expected to fail when its disk disappears.
                 failure -> {});
     }

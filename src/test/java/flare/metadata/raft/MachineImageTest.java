@@ -3,6 +3,7 @@ package flare.metadata.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import flare.metadata.ChangeSignal;
 import flare.metadata.files.CommitRecord;
 import flare.metadata.files.StoppedPeer;
 import flare.metadata.group.PeerRpc;
@@ -115,7 +116,11 @@ class MachineImageTest {
                 cluster.settings(peer),
                 cluster.directory(peer),
                 "127.0.0.1",
-                new RatisNode.Replicated(LedgerState::open, Clock.systemUTC(), RaftTransport.plain()),
+                new RatisNode.Replicated(
+                        LedgerState::open,
+                        Clock.systemUTC(),
+                        RaftTransport.plain(),
+                        new ChangeSignal(System::nanoTime)),
                 failure -> cluster.failures.put(peer, failure));
     }
 }

@@ -3,6 +3,7 @@ package flare.metadata.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import flare.metadata.ChangeSignal;
 import flare.metadata.group.RaftTransport;
 import flare.metadata.peer.RaftCluster;
 import flare.metadata.rows.StoreMemory;
@@ -69,7 +70,7 @@ class StaleLogTimeTest {
                 cluster.settings(peer),
                 cluster.directory(peer),
                 "127.0.0.1",
-                new RatisNode.Replicated(opener, clock, RaftTransport.plain()),
+                new RatisNode.Replicated(opener, clock, RaftTransport.plain(), new ChangeSignal(System::nanoTime)),
                 failure -> cluster.failures.put(peer, failure));
     }
 }

@@ -7,9 +7,11 @@ import static org.awaitility.Awaitility.await;
 
 import flare.metadata.ClusterSettings;
 import flare.metadata.Command;
+import flare.metadata.Commands;
 import flare.metadata.NewCluster;
 import flare.metadata.Query;
 import flare.metadata.codec.Envelope;
+import flare.metadata.group.RaftTransport;
 import flare.metadata.peer.RaftCluster;
 import flare.metadata.peer.RaftMetadata;
 import flare.metadata.state.ReplicatedState;
@@ -236,7 +238,7 @@ class DamagedStateTest {
     private static Command.PutObject command(BucketId bucket, String key) {
         byte[] bytes = new byte[100];
         new Random(key.hashCode()).nextBytes(bytes);
-        return new Command.PutObject(
+        return Commands.putObject(
                 bucket,
                 ObjectKey.of(key),
                 bytes.length,
@@ -300,7 +302,8 @@ class DamagedStateTest {
                         RaftCluster.sessions(),
                         directory,
                         "127.0.0.1",
-                        OptionalInt.empty()),
+                        OptionalInt.empty(),
+                        RaftTransport.plain()),
                 Clock.systemUTC(),
                 failure::set);
         await().atMost(Duration.ofSeconds(30))

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import flare.metadata.ClusterSettings;
 import flare.metadata.Command;
+import flare.metadata.Commands;
 import flare.metadata.FeatureLevel;
 import flare.metadata.codec.Envelope;
 import flare.metadata.codec.Outcome;
@@ -147,7 +148,7 @@ class DeletedRowsTest {
     }
 
     private static Command<?> put(int number) {
-        return new Command.PutObject(
+        return Commands.putObject(
                 BUCKET,
                 key(number),
                 0,

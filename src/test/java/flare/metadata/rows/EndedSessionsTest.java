@@ -74,7 +74,7 @@ class EndedSessionsTest {
                         .as("ending it again")
                         .isInstanceOf(Outcome.Accepted.class);
             }
-            try (RowScan scan = store.scan(Family.SESSION, Keys.FIRST, Keys.LAST, null)) {
+            try (RowScan scan = store.scan(Family.SESSION, Keys.FIRST, Keys.LAST, null, false)) {
                 assertThat(scan.next()).isFalse();
             }
         }

@@ -8,6 +8,7 @@ import flare.model.CanonicalId;
 import flare.model.user.UserInfo;
 import flare.model.user.UserName;
 import flare.model.user.UserProfile;
+import flare.model.user.Users;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -74,7 +75,7 @@ class LookupCacheTest {
     private static Optional<Query.Account> account(long revision, int limitBytes) {
         UserProfile profile = new UserProfile(
                 new CanonicalId("a".repeat(64)), new UserName("anna"), Optional.empty(), Optional.empty());
-        UserInfo user = new UserInfo(profile, true, Instant.EPOCH, revision, Map.of(), Map.of());
+        UserInfo user = Users.withInlinePolicies(profile, true, Instant.EPOCH, revision, Map.of(), Map.of());
         return Optional.of(new Query.Account(user, Optional.of(new Document(new byte[limitBytes])), 0, List.of()));
     }
 }

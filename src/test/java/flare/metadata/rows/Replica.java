@@ -69,7 +69,7 @@ public final class Replica implements AutoCloseable {
         }
         try (WriteBatchWithIndex deletes = new WriteBatchWithIndex(true)) {
             for (Family family : Family.values()) {
-                try (RowScan scan = store.scan(family, Keys.FIRST, Keys.LAST, null)) {
+                try (RowScan scan = store.scan(family, Keys.FIRST, Keys.LAST, null, false)) {
                     while (scan.next()) {
                         deletes.delete(store.handle(family), scan.key());
                     }
@@ -152,7 +152,7 @@ public final class Replica implements AutoCloseable {
 
     public List<byte[]> keys(Family family) {
         List<byte[]> keys = new ArrayList<>();
-        try (RowScan scan = store.scan(family, Keys.FIRST, Keys.LAST, null)) {
+        try (RowScan scan = store.scan(family, Keys.FIRST, Keys.LAST, null, false)) {
             while (scan.next()) {
                 keys.add(scan.key());
             }
@@ -165,7 +165,7 @@ public final class Replica implements AutoCloseable {
         Map<String, List<String>> all = new TreeMap<>();
         for (Family family : Family.values()) {
             List<String> rows = new ArrayList<>();
-            try (RowScan scan = store.scan(family, Keys.FIRST, Keys.LAST, null)) {
+            try (RowScan scan = store.scan(family, Keys.FIRST, Keys.LAST, null, false)) {
                 while (scan.next()) {
                     rows.add(Arrays.toString(scan.key()) + Arrays.toString(scan.value()));
                 }

@@ -178,7 +178,8 @@ class BucketRulesTest extends HistoryFixture {
                         attributes,
                         extras,
                         new Command.NewContent.Inline(NONE),
-                        WriteCondition.NONE))
+                        WriteCondition.NONE,
+                        Optional.empty()))
                 .version();
     }
 

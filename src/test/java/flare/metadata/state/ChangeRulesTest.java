@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import flare.metadata.ChangeCommand;
 import flare.metadata.ChangeQuery;
 import flare.metadata.Command;
+import flare.metadata.Commands;
 import flare.metadata.FsckRepair;
 import flare.metadata.codec.CommandSpec.Trait;
 import flare.metadata.codec.CommandSpecs;
@@ -51,8 +52,8 @@ class ChangeRulesTest extends VersionRulesFixture {
     private static final TargetName HOOK = new TargetName("hook");
     private static final TargetName SITE = new TargetName("site");
     private static final BucketName REMOTE = new BucketName("remote");
-    private static final SubscriptionId NOTIFIED = SubscriptionId.notification(BUCKET, HOOK);
-    private static final SubscriptionId REPLICATED = SubscriptionId.replication(BUCKET, SITE, REMOTE);
+    private static final SubscriptionId NOTIFIED = new SubscriptionId(BUCKET, HOOK, Optional.empty());
+    private static final SubscriptionId REPLICATED = new SubscriptionId(BUCKET, SITE, Optional.of(REMOTE));
 
     @BeforeEach
     void raiseFeatureLevel() throws Exception {
@@ -164,7 +165,8 @@ class ChangeRulesTest extends VersionRulesFixture {
                 .usingRecursiveComparison()
                 .ignoringFields("endSequencer")
                 .isEqualTo(old);
-        List<ChangeCommand.Progress> progress = List.of(new ChangeCommand.Progress(NOTIFIED, old.rulesRevision(), 2));
+        List<ChangeCommand.Progress> progress = List.of(new ChangeCommand.Progress(
+                NOTIFIED, old.rulesRevision(), 2, Optional.empty(), List.of(), List.of(), ""));
         reject(Fault.CONFLICT, new ChangeCommand.AdvanceSubscriptions(progress, TERM - 1));
         accept(notifications("other rules"));
         accept(new ChangeCommand.AdvanceSubscriptions(progress, TERM));
@@ -183,7 +185,8 @@ class ChangeRulesTest extends VersionRulesFixture {
                 .isPresent();
         reject(Fault.IN_USE, new ChangeCommand.RemoveTarget(HOOK));
 
-        advance(new ChangeCommand.Progress(NOTIFIED, subscription().rulesRevision(), 3));
+        advance(new ChangeCommand.Progress(
+                NOTIFIED, subscription().rulesRevision(), 3, Optional.empty(), List.of(), List.of(), ""));
         trim(Long.MAX_VALUE);
         accept(new ChangeCommand.RemoveTarget(HOOK));
         assertThat(rowCount()).isZero();
@@ -271,7 +274,7 @@ class ChangeRulesTest extends VersionRulesFixture {
         ObjectAttributes large = new ObjectAttributes(
                 Optional.empty(), Map.of(), Map.of("a", "x".repeat(ChangeQuery.ListChanges.MAX_PAGE_BYTES / 32)));
         for (int i = 0; i < 40; i++) {
-            accept(new Command.PutObject(
+            accept(Commands.putObject(
                     BUCKET, KEY, 0, "e", large, new Command.NewContent.Inline(NONE), WriteCondition.NONE));
         }
         assertThat(page(1).changes()).hasSize(32);

@@ -6,6 +6,7 @@ import flare.metadata.HistoryCommand;
 import flare.metadata.HistoryQuery;
 import flare.metadata.state.HistoryOracle.Timeline;
 import flare.model.ObjectInfo;
+import flare.model.history.EncryptionRules;
 import flare.model.history.HistoryJob;
 import flare.model.history.RestoreAction;
 import flare.model.history.RestoreTotals;
@@ -43,7 +44,7 @@ final class CheckedRestore extends CheckedJob {
         List<RestoredKey> preview = new ArrayList<>();
         for (Optional<byte[]> next = Optional.of(new byte[0]); next.isPresent(); ) {
             HistoryQuery.PreviewPage page = oracle.state.query(new HistoryQuery.PreviewRestore(
-                    bucket.id, start.point(), start.keys(), start.deleteNewer(), next.get()));
+                    bucket.id, start.point(), start.keys(), start.deleteNewer(), next.get(), EncryptionRules.BUCKET));
             preview.addAll(page.keys());
             next = page.next();
         }

@@ -3,6 +3,7 @@ package flare.metadata.state;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import flare.metadata.Command;
+import flare.metadata.Commands;
 import flare.metadata.Query;
 import flare.model.BlobId;
 import flare.model.ChunkId;
@@ -36,7 +37,7 @@ abstract class ChunkRulesFixture extends RulesFixture {
     }
 
     static Command.PutObject put(Command.NewContent content, long size) {
-        return new Command.PutObject(BUCKET, KEY, size, "etag", ObjectAttributes.NONE, content, WriteCondition.NONE);
+        return Commands.putObject(BUCKET, KEY, size, "etag", ObjectAttributes.NONE, content, WriteCondition.NONE);
     }
 
     void delete() throws Exception {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import flare.metadata.Command;
+import flare.metadata.Commands;
 import flare.metadata.FeatureLevel;
 import flare.metadata.HistoryCommand;
 import flare.metadata.HistoryQuery;
@@ -39,7 +40,7 @@ abstract class HistoryFixture extends VersionRulesFixture {
     }
 
     static Command.PutObject upload(String key, int size) {
-        return new Command.PutObject(
+        return Commands.putObject(
                 BUCKET,
                 ObjectKey.of(key),
                 size,

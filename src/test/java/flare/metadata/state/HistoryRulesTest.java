@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 
 import flare.metadata.Command;
+import flare.metadata.Commands;
 import flare.metadata.HistoryCommand;
 import flare.metadata.HistoryQuery;
 import flare.metadata.Query;
@@ -28,6 +29,7 @@ import flare.model.UploadRef;
 import flare.model.VersionId;
 import flare.model.WriteCondition;
 import flare.model.history.BucketHistory;
+import flare.model.history.EncryptionRules;
 import flare.model.history.HistoryChange;
 import flare.model.history.KeySelection;
 import flare.model.history.RestoredKey;
@@ -65,10 +67,11 @@ class HistoryRulesTest extends HistoryFixture {
                 new Command.PutPart(open, 1, 0, "etag", Optional.empty(), new Command.NewContent.Inline(NONE)));
         reject(
                 Fault.QUOTA_EXCEEDED,
-                new Command.CopyPart(open, 1, source, new ByteRange(0, 2), Optional.empty(), Optional.empty()));
+                new Command.CopyPart(
+                        open, 1, source, new ByteRange(0, 2), Optional.empty(), Optional.empty(), List.of()));
         reject(
                 Fault.QUOTA_EXCEEDED,
-                new Command.CopyObject(
+                Commands.copyObject(
                         source,
                         BUCKET,
                         KEY,
@@ -261,10 +264,12 @@ class HistoryRulesTest extends HistoryFixture {
         assertThat(oldest.changes()).map(HistoryChange::key).containsExactly("k1000");
         assertThat(oldest.next()).isEmpty();
         for (KeySelection keys : List.of(KeySelection.ALL, KeySelection.prefix("k"))) {
-            byte[] after = state.query(new HistoryQuery.PreviewRestore(BUCKET, point, keys, true, NONE))
+            byte[] after = state.query(
+                            new HistoryQuery.PreviewRestore(BUCKET, point, keys, true, NONE, EncryptionRules.BUCKET))
                     .next()
                     .orElseThrow();
-            var last = state.query(new HistoryQuery.PreviewRestore(BUCKET, point, keys, true, after));
+            var last = state.query(
+                    new HistoryQuery.PreviewRestore(BUCKET, point, keys, true, after, EncryptionRules.BUCKET));
             assertThat(last.keys()).map(RestoredKey::key).containsExactly("k2000");
             assertThat(last.next()).isEmpty();
         }

@@ -209,7 +209,8 @@ final class LockRulesTest extends VersionRulesFixture {
                 put.attributes(),
                 ObjectExtras.NONE.withLock(lock),
                 put.content(),
-                put.condition());
+                put.condition(),
+                Optional.empty());
     }
 
     private Command.SetRetention retention(Mode mode, int seconds, boolean bypass) {

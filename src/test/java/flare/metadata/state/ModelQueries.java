@@ -285,7 +285,8 @@ final class ModelQueries {
                         : blob.chunks.stream()
                                 .filter(chunk -> !chunk.nodes().isEmpty()
                                         && chunk.nodes().size() != blob.wanted)
-                                .map(chunk -> new Query.RepairItem(chunk, blob.wanted)));
+                                .map(chunk -> new Query.RepairItem(
+                                        chunk, blob.wanted, chunk.nodes().size())));
     }
 
     private Query.Sessions sessions() {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import flare.metadata.ClusterSettings;
 import flare.metadata.Command;
+import flare.metadata.Commands;
 import flare.metadata.Query;
 import flare.metadata.codec.Envelope;
 import flare.metadata.state.ReplicatedState.Position;
@@ -186,7 +187,7 @@ final class ObjectListingTest {
     }
 
     private static Command<?> put(String key) {
-        return new Command.PutObject(
+        return Commands.putObject(
                 BUCKET,
                 ObjectKey.of(key),
                 0,

@@ -3,6 +3,7 @@ package flare.metadata.state;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import flare.metadata.Command;
+import flare.metadata.Commands;
 import flare.metadata.FeatureLevel;
 import flare.model.Checksum;
 import flare.model.Fault;
@@ -81,7 +82,12 @@ final class QuotaRulesTest extends VersionRulesFixture {
         reject(Fault.QUOTA_EXCEEDED, part(upload, 101));
         long version = accept(part(upload, 100)).version();
         accept(new Command.CompleteUpload(
-                upload, List.of(new Command.PartRef(1, version)), "e", Optional.empty(), WriteCondition.NONE));
+                upload,
+                List.of(new Command.PartRef(1, version)),
+                "e",
+                Optional.empty(),
+                WriteCondition.NONE,
+                Optional.empty()));
         reject(Fault.QUOTA_EXCEEDED, put(OTHER, 1));
     }
 
@@ -90,7 +96,7 @@ final class QuotaRulesTest extends VersionRulesFixture {
     }
 
     private static Command.PutObject put(ObjectKey key, int size) {
-        return new Command.PutObject(
+        return Commands.putObject(
                 BUCKET,
                 key,
                 size,

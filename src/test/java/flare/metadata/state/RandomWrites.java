@@ -3,6 +3,7 @@ package flare.metadata.state;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import flare.metadata.Command;
+import flare.metadata.Commands;
 import flare.metadata.Query;
 import flare.metadata.codec.Outcome;
 import flare.model.BlobId;
@@ -174,7 +175,7 @@ final class RandomWrites {
     }
 
     private Command<?> copy(Command.CopySource source, BucketId bucket) {
-        return new Command.CopyObject(
+        return Commands.copyObject(
                 source,
                 bucket,
                 key(),
@@ -200,8 +201,8 @@ final class RandomWrites {
                     parts.add(new Command.PartRef(number, ((PartInfo) part.value()).version()));
                 }
             }
-            Command<?> complete =
-                    new Command.CompleteUpload(upload, parts, "m-2", Optional.empty(), WriteCondition.NONE);
+            Command<?> complete = new Command.CompleteUpload(
+                    upload, parts, "m-2", Optional.empty(), WriteCondition.NONE, Optional.empty());
             if (parts.isEmpty() || sink.apply(bucket, complete) instanceof Outcome.Rejected) {
                 sink.apply(bucket, new Command.AbortUpload(upload));
             }

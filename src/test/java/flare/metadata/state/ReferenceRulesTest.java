@@ -3,6 +3,7 @@ package flare.metadata.state;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import flare.metadata.Command;
+import flare.metadata.Commands;
 import flare.metadata.Query;
 import flare.model.BlobId;
 import flare.model.BucketId;
@@ -54,7 +55,7 @@ final class ReferenceRulesTest extends VersionRulesFixture {
         reject(Fault.CONFLICT, copy(seen, ObjectKey.of("other")));
         reject(
                 Fault.NO_SUCH_BUCKET,
-                new Command.CopyObject(
+                Commands.copyObject(
                         new Command.CopySource(new BucketId(9), KEY, Optional.empty(), 1),
                         BUCKET,
                         KEY,
@@ -89,11 +90,12 @@ final class ReferenceRulesTest extends VersionRulesFixture {
                 extras,
                 new Command.NewContent.Blob(
                         chunk.blob(), 1, List.of(new ChunkRecord(chunk, 10, 7, List.of(new NodeId(1))))),
-                WriteCondition.NONE);
+                WriteCondition.NONE,
+                Optional.empty());
     }
 
     private static Command.CopyObject copy(ObjectInfo source, ObjectKey to) {
-        return new Command.CopyObject(
+        return Commands.copyObject(
                 new Command.CopySource(BUCKET, source.key(), Optional.empty(), source.version()),
                 BUCKET,
                 to,

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import flare.metadata.ClusterSettings;
 import flare.metadata.Command;
+import flare.metadata.Commands;
 import flare.metadata.Query;
 import flare.metadata.codec.CommandCheck;
 import flare.metadata.codec.Envelope;
@@ -22,6 +23,7 @@ import flare.model.ObjectExtras;
 import flare.model.ObjectInfo;
 import flare.model.ObjectKey;
 import flare.model.PartInfo;
+import flare.model.Quota;
 import flare.model.UploadId;
 import flare.model.UploadRef;
 import flare.model.VersionId;
@@ -109,12 +111,12 @@ final class SpaceRulesTest {
 
     private BlobId put(ObjectKey key, long size) throws Exception {
         Command.NewContent.Blob content = blob(size);
-        accept(new Command.PutObject(BUCKET, key, size, "e", ObjectAttributes.NONE, content, WriteCondition.NONE));
+        accept(Commands.putObject(BUCKET, key, size, "e", ObjectAttributes.NONE, content, WriteCondition.NONE));
         return content.id();
     }
 
     private ObjectInfo putInline(ObjectKey key, int size) throws Exception {
-        return accept(new Command.PutObject(
+        return accept(Commands.putObject(
                 BUCKET,
                 key,
                 size,
@@ -125,7 +127,7 @@ final class SpaceRulesTest {
     }
 
     private ObjectInfo copy(ObjectKey from, ObjectKey to) throws Exception {
-        return accept(new Command.CopyObject(
+        return accept(Commands.copyObject(
                 source(from),
                 BUCKET,
                 to,
@@ -153,7 +155,13 @@ final class SpaceRulesTest {
 
     private PartInfo copyPart(UploadRef upload, int number, ObjectKey from, long offset, long length) throws Exception {
         return accept(new Command.CopyPart(
-                upload, number, source(from), new ByteRange(offset, length), Optional.empty(), Optional.empty()));
+                upload,
+                number,
+                source(from),
+                new ByteRange(offset, length),
+                Optional.empty(),
+                Optional.empty(),
+                List.of()));
     }
 
     private void delete(ObjectKey key) throws Exception {
@@ -209,7 +217,7 @@ final class SpaceRulesTest {
         ObjectInfo last = putInline(KEY, 500);
         assertThat(space()).isEqualTo(new Query.Space(true, 500, 43, 0, 0, 0, 0, List.of()));
         delete(KEY);
-        assertThat(bucket()).isEqualTo(new Query.BucketSpace(bucket().name(), "", 0, 0, 4, 543, 0, 0));
+        assertThat(bucket()).isEqualTo(new Query.BucketSpace(bucket().name(), "", 0, 0, 4, 543, 0, 0, Quota.NONE));
         accept(new Command.DeleteObject(BUCKET, KEY, Optional.of(last.versionId()), WriteCondition.NONE));
         accept(new Command.DeleteObject(BUCKET, KEY, Optional.of(VersionId.NULL), WriteCondition.NONE));
         assertThat(space().olderBytes()).isEqualTo(40);
@@ -235,7 +243,12 @@ final class SpaceRulesTest {
         assertThat(space()).isEqualTo(new Query.Space(true, 1_000, 0, 60, 1_000, 0, 0, List.of()));
         assertThat(bucket().uploadBytes()).isEqualTo(60);
         accept(new Command.CompleteUpload(
-                upload, List.of(new Command.PartRef(1, part.version())), "m", Optional.empty(), WriteCondition.NONE));
+                upload,
+                List.of(new Command.PartRef(1, part.version())),
+                "m",
+                Optional.empty(),
+                WriteCondition.NONE,
+                Optional.empty()));
         delete(OTHER);
         assertThat(space()).isEqualTo(new Query.Space(true, 60, 0, 0, 1_000, 0, 940, List.of()));
         delete(KEY);
@@ -250,7 +263,7 @@ final class SpaceRulesTest {
         accept(new Command.PutPart(upload, 2, 80, "e", Optional.empty(), blob(80)));
         accept(new Command.DeleteBucket(BUCKET));
         assertThat(space()).isEqualTo(new Query.Space(true, 0, 0, 150, 150, 0, 0, List.of()));
-        accept(new Command.ExpireUploads(List.of(upload.id()), 0, TERM));
+        accept(new Command.ExpireUploads(List.of(upload.id()), 0, TERM, 0));
         assertThat(space()).isEqualTo(new Query.Space(true, 0, 0, 0, 0, 150, 0, List.of()));
     }
 
@@ -294,7 +307,8 @@ final class SpaceRulesTest {
                 List.of(new Command.PartRef(1, first.version()), new Command.PartRef(2, second.version())),
                 "m",
                 Optional.empty(),
-                WriteCondition.NONE));
+                WriteCondition.NONE,
+                Optional.empty()));
         count();
         assertThat(space()).isEqualTo(new Query.Space(true, 1_150, 0, 0, 1_150, 0, 0, List.of()));
     }

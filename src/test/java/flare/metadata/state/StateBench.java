@@ -2,6 +2,7 @@ package flare.metadata.state;
 
 import flare.metadata.ClusterSettings;
 import flare.metadata.Command;
+import flare.metadata.Commands;
 import flare.metadata.Query;
 import flare.metadata.codec.Envelope;
 import flare.metadata.codec.Outcome;
@@ -96,7 +97,7 @@ public final class StateBench {
     }
 
     private static Command<?> put(String key, byte[] inline) {
-        return new Command.PutObject(
+        return Commands.putObject(
                 BUCKET,
                 ObjectKey.of(key),
                 inline.length,

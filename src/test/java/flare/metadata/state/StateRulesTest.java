@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import flare.metadata.Command;
+import flare.metadata.Commands;
 import flare.metadata.Query;
 import flare.metadata.codec.Envelope;
 import flare.metadata.codec.Outcome;
@@ -144,7 +145,7 @@ final class StateRulesTest extends ChunkRulesFixture {
     }
 
     private static Command.PutObject put(List<String> ifMatch, List<String> ifNoneMatch) {
-        return new Command.PutObject(
+        return Commands.putObject(
                 BUCKET,
                 KEY,
                 0,

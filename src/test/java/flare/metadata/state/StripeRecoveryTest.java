@@ -99,7 +99,8 @@ class StripeRecoveryTest extends StripeRulesFixture {
                         Checksum.Type.COMPOSITE)));
         long version = state.query(new Query.StatObject(BUCKET, KEY)).version();
         Command.CopySource source = new Command.CopySource(BUCKET, KEY, Optional.empty(), version);
-        accept(new Command.CopyPart(upload, 1, source, new ByteRange(410, 20), Optional.empty(), Optional.empty()));
+        accept(new Command.CopyPart(
+                upload, 1, source, new ByteRange(410, 20), Optional.empty(), Optional.empty(), List.of()));
         accept(new Command.DeleteObject(BUCKET, KEY, WriteCondition.NONE));
 
         IntStream used = IntStream.range(0, 10)

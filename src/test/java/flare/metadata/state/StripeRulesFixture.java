@@ -2,6 +2,7 @@ package flare.metadata.state;
 
 import flare.metadata.CodedBlobs;
 import flare.metadata.Command;
+import flare.metadata.Commands;
 import flare.metadata.FeatureLevel;
 import flare.model.BlobId;
 import flare.model.ChunkId;
@@ -48,7 +49,7 @@ abstract class StripeRulesFixture extends RulesFixture {
     }
 
     static Command.PutObject put(Command.NewContent content) {
-        return new Command.PutObject(BUCKET, KEY, SIZE, "etag", ObjectAttributes.NONE, content, WriteCondition.NONE);
+        return Commands.putObject(BUCKET, KEY, SIZE, "etag", ObjectAttributes.NONE, content, WriteCondition.NONE);
     }
 
     BlobId blobId() {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import flare.metadata.CodedBlobs;
 import flare.metadata.Command;
+import flare.metadata.Commands;
 import flare.metadata.FeatureLevel;
 import flare.metadata.FsckRepair;
 import flare.metadata.Query;
@@ -30,7 +31,7 @@ class SuccessorRulesTest extends StripeRulesFixture {
     void successorOutlivesTheVersionsThatSwitchedFirst() throws Exception {
         long first = storeAndAddSuccessor();
         Command.CopySource source = new Command.CopySource(BUCKET, KEY, Optional.empty(), first);
-        ObjectInfo copy = accept(new Command.CopyObject(
+        ObjectInfo copy = accept(Commands.copyObject(
                 source,
                 BUCKET,
                 COPY,

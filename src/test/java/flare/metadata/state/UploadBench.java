@@ -2,6 +2,7 @@ package flare.metadata.state;
 
 import flare.metadata.ClusterSettings;
 import flare.metadata.Command;
+import flare.metadata.Commands;
 import flare.metadata.Query;
 import flare.metadata.codec.EntryBytes;
 import flare.metadata.codec.EntryCodec;
@@ -71,8 +72,8 @@ public final class UploadBench {
         start = System.nanoTime();
         state.query(new Query.ListParts(upload, 0, PARTS));
         print("parts listed", start);
-        Command<?> complete =
-                new Command.CompleteUpload(upload, parts, "e-10000", Optional.empty(), WriteCondition.NONE);
+        Command<?> complete = new Command.CompleteUpload(
+                upload, parts, "e-10000", Optional.empty(), WriteCondition.NONE, Optional.empty());
         byte[] entry = EntryBytes.of(1, List.of(new Envelope(0, 0, 0, complete)));
         System.out.println("entry of the completion: " + entry.length + " bytes");
         start = System.nanoTime();
@@ -80,7 +81,7 @@ public final class UploadBench {
         print("completed", start);
         start = System.nanoTime();
         ObjectKey copy = ObjectKey.of("copy");
-        apply(new Command.CopyObject(
+        apply(Commands.copyObject(
                 new Command.CopySource(BUCKET, KEY, Optional.empty(), created.version()),
                 BUCKET,
                 copy,

@@ -104,7 +104,7 @@ final class UploadRulesTest {
         nowMillis += Duration.ofDays(1).toMillis() + 1;
         reject(Fault.NO_SUCH_UPLOAD, complete(upload, one));
         assertThat(old()).containsExactly(upload.id());
-        accept(new Command.ExpireUploads(old(), 0, TERM));
+        accept(new Command.ExpireUploads(old(), 0, TERM, 0));
         assertThat(old()).isEmpty();
     }
 
@@ -129,7 +129,7 @@ final class UploadRulesTest {
         reject(Fault.NO_SUCH_BUCKET, complete(upload, one));
         reject(Fault.NO_SUCH_BUCKET, new Command.AbortUpload(upload));
         assertThat(old()).containsExactly(upload.id());
-        accept(new Command.ExpireUploads(old(), 0, TERM));
+        accept(new Command.ExpireUploads(old(), 0, TERM, 0));
         assertThat(old()).isEmpty();
         assertThat(dead()).isEqualTo(1);
     }
@@ -142,7 +142,12 @@ final class UploadRulesTest {
         reject(
                 Fault.NO_SUCH_KEY,
                 new Command.CompleteUpload(
-                        upload, refs(one), "e", Optional.empty(), new WriteCondition(List.of("x"), List.of())));
+                        upload,
+                        refs(one),
+                        "e",
+                        Optional.empty(),
+                        new WriteCondition(List.of("x"), List.of()),
+                        Optional.empty()));
         reject(Fault.INVALID_PART_ORDER, complete(upload, two, one));
         reject(Fault.INVALID_PART_ORDER, complete(upload, one, one));
         reject(Fault.INVALID_ARGUMENT, complete(upload));
@@ -166,12 +171,12 @@ final class UploadRulesTest {
                         new ByteRange(0, 1)));
         PartInfo part = accept(copy(second, from, new ByteRange(5, 5)));
         assertThat(part.size()).isEqualTo(5);
-        reject(Fault.CONFLICT, new Command.ExpireUploads(List.of(second.id()), Long.MAX_VALUE, TERM - 1));
-        accept(new Command.ExpireUploads(List.of(second.id()), nowMillis, TERM));
+        reject(Fault.CONFLICT, new Command.ExpireUploads(List.of(second.id()), Long.MAX_VALUE, TERM - 1, 0));
+        accept(new Command.ExpireUploads(List.of(second.id()), nowMillis, TERM, 0));
         assertThat(state.query(new Query.StatUpload(second)).open())
                 .as("the upload did not start before the cutoff")
                 .isPresent();
-        accept(new Command.ExpireUploads(List.of(second.id(), second.id()), nowMillis + 1, TERM));
+        accept(new Command.ExpireUploads(List.of(second.id(), second.id()), nowMillis + 1, TERM, 0));
         assertThat(dead()).as("the object still refers to its blob").isZero();
     }
 
@@ -196,11 +201,12 @@ final class UploadRulesTest {
     }
 
     private static Command.CopyPart copy(UploadRef upload, Command.CopySource from, ByteRange range) {
-        return new Command.CopyPart(upload, 1, from, range, Optional.empty(), Optional.empty());
+        return new Command.CopyPart(upload, 1, from, range, Optional.empty(), Optional.empty(), List.of());
     }
 
     private static Command.CompleteUpload complete(UploadRef upload, PartInfo... parts) {
-        return new Command.CompleteUpload(upload, refs(parts), "e-1", Optional.empty(), WriteCondition.NONE);
+        return new Command.CompleteUpload(
+                upload, refs(parts), "e-1", Optional.empty(), WriteCondition.NONE, Optional.empty());
     }
 
     private static List<Command.PartRef> refs(PartInfo... parts) {

@@ -158,7 +158,9 @@ final class UserRulesTest {
         accept(new Command.DeclareUserKey(ANNA, replaced));
         accept(new Command.DeclareUserKey(ANNA, pair("A0")));
 
-        assertThat(anna().key("A1")).contains(new UserKey(replaced, before.created(), false, true));
+        assertThat(anna().key("A1"))
+                .contains(new UserKey(
+                        replaced, before.created(), false, true, Optional.empty(), Optional.empty(), false, 0));
         assertThat(holder("A0").orElseThrow().key("A0").orElseThrow().declared())
                 .isTrue();
         reject(Fault.ACCESS_KEY_ALREADY_EXISTS, "access key B1", new Command.DeclareUserKey(ANNA, pair("B1")));

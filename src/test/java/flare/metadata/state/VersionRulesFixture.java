@@ -1,6 +1,7 @@
 package flare.metadata.state;
 
 import flare.metadata.Command;
+import flare.metadata.Commands;
 import flare.model.Deletion;
 import flare.model.ObjectAttributes;
 import flare.model.ObjectInfo;
@@ -28,7 +29,7 @@ abstract class VersionRulesFixture extends RulesFixture {
     }
 
     static Command.PutObject put(ObjectKey key, String etag, WriteCondition condition) {
-        return new Command.PutObject(
+        return Commands.putObject(
                 BUCKET, key, 0, etag, ObjectAttributes.NONE, new Command.NewContent.Inline(NONE), condition);
     }
 

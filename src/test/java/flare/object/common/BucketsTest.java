@@ -19,6 +19,7 @@ import flare.model.WriteCondition;
 import flare.object.ObjectFixture;
 import flare.object.ObjectService;
 import flare.object.ObjectService.PutRequest;
+import flare.object.Requests;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -49,7 +50,7 @@ class BucketsTest {
     void anOutdatedBucketIdIsLookedUpAgain() {
         try (ObjectFixture flare = ObjectFixture.of(system, 1, 1)) {
             BucketName name = new BucketName("again");
-            PutRequest request = new PutRequest(
+            PutRequest request = Requests.put(
                     BucketRef.named(name),
                     KEY,
                     Optional.of(5L),
@@ -58,12 +59,13 @@ class BucketsTest {
                     WriteCondition.NONE);
             var first = await(flare.metadata.submit(new Command.CreateBucket(name)));
             await(flare.service.put(request, body(new byte[5])));
-            await(flare.service.delete(name, KEY, WriteCondition.NONE));
+            await(flare.service.delete(Requests.current(name, KEY), WriteCondition.NONE, false));
             await(flare.metadata.submit(new Command.DeleteBucket(first)));
             await(flare.metadata.submit(new Command.CreateBucket(name)));
             assertThat(await(flare.service.put(request, body(new byte[5]))).size())
                     .isEqualTo(5);
-            assertThat(await(flare.service.head(name, KEY)).size()).isEqualTo(5);
+            assertThat(await(flare.service.head(Requests.current(name, KEY))).size())
+                    .isEqualTo(5);
         }
     }
 
@@ -72,7 +74,7 @@ class BucketsTest {
     void doesNotWriteToBucketRecreatedDuringUpload() {
         try (ObjectFixture flare = ObjectFixture.of(system, 1, 1)) {
             BucketName name = new BucketName("again");
-            PutRequest request = new PutRequest(
+            PutRequest request = Requests.put(
                     BucketRef.named(name),
                     KEY,
                     Optional.of(5L),
@@ -88,7 +90,7 @@ class BucketsTest {
             await(flare.metadata.submit(new Command.CreateBucket(name)));
             rest.complete(ByteString.fromArray(new byte[5]));
             assertThat(fault(upload)).isEqualTo(Fault.NO_SUCH_BUCKET);
-            assertThat(fault(flare.service.head(name, KEY))).isEqualTo(Fault.NO_SUCH_KEY);
+            assertThat(fault(flare.service.head(Requests.current(name, KEY)))).isEqualTo(Fault.NO_SUCH_KEY);
         }
     }
 
@@ -96,7 +98,7 @@ class BucketsTest {
     void writesBufferedBodyToCurrentBucketOfThatName() {
         try (ObjectFixture flare = ObjectFixture.of(system, 1, 1)) {
             BucketName name = new BucketName("again");
-            PutRequest request = new PutRequest(
+            PutRequest request = Requests.put(
                     BucketRef.named(name),
                     KEY,
                     Optional.of(0L),
@@ -104,11 +106,12 @@ class BucketsTest {
                     ObjectAttributes.NONE,
                     WriteCondition.NONE);
             var first = await(flare.metadata.submit(new Command.CreateBucket(name)));
-            assertThat(fault(flare.service.head(name, KEY))).isEqualTo(Fault.NO_SUCH_KEY);
+            assertThat(fault(flare.service.head(Requests.current(name, KEY)))).isEqualTo(Fault.NO_SUCH_KEY);
             await(flare.metadata.submit(new Command.DeleteBucket(first)));
             await(flare.metadata.submit(new Command.CreateBucket(name)));
             await(flare.service.put(request, ByteString.emptyByteString()));
-            assertThat(await(flare.service.head(name, KEY)).size()).isZero();
+            assertThat(await(flare.service.head(Requests.current(name, KEY))).size())
+                    .isZero();
         }
     }
 
@@ -118,7 +121,7 @@ class BucketsTest {
             flare.put(new byte[0]);
             flare.metadata.queries.clear();
             for (int i = 0; i < 5; i++) {
-                await(flare.service.head(BUCKET, KEY));
+                await(flare.service.head(Requests.current(BUCKET, KEY)));
             }
             assertThat(flare.metadata.queries.stream().filter(Query.FindWriteTarget.class::isInstance))
                     .isEmpty();
@@ -130,7 +133,7 @@ class BucketsTest {
         try (ObjectFixture flare = ObjectFixture.of(system, 1, 1)) {
             for (String key : List.of("a", "b/1", "b/2", "c")) {
                 await(flare.service.put(
-                        new PutRequest(
+                        Requests.put(
                                 BucketRef.named(BUCKET),
                                 ObjectKey.of(key),
                                 Optional.of(1L),

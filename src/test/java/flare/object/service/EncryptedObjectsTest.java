@@ -36,6 +36,7 @@ import flare.object.ObjectService.CopyRequest;
 import flare.object.ObjectService.CopySource;
 import flare.object.ObjectService.PutRequest;
 import flare.object.ObjectService.VersionRef;
+import flare.object.Requests;
 import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -204,7 +205,7 @@ class EncryptedObjectsTest {
         copy("a", Optional.empty(), "b", Optional.empty());
         copy("c", Optional.of(KEY), "d", with(other));
         ObjectInfo back = copy("d", Optional.of(other), "e", Optional.empty());
-        await(flare.service.delete(BUCKET, ObjectKey.of("a"), WriteCondition.NONE));
+        await(flare.service.delete(Requests.current(BUCKET, ObjectKey.of("a")), WriteCondition.NONE, false));
 
         assertThat(storedBytes()).isEqualTo(stored);
         assertThat(back.extras().encryption().orElseThrow().mode()).isEqualTo(Mode.SSE_S3);
@@ -302,7 +303,9 @@ class EncryptedObjectsTest {
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
-                WriteCondition.NONE)));
+                WriteCondition.NONE,
+                Optional.empty(),
+                Optional::empty)));
     }
 
     /** Combines uploaded parts of any size with ranges copied from objects, for every encryption mode. */

@@ -9,7 +9,6 @@ import static flare.object.ObjectFixture.fault;
 import static flare.object.ObjectFixture.randomBytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import flare.chunk.Digests;
 import flare.metadata.Command;
 import flare.metadata.Query;
 import flare.model.BucketId;
@@ -180,7 +179,9 @@ class MultipartRoundTripTest {
                         upload, 2, from, sourceInfo -> Optional.empty(), Optional.empty())))
                 .part();
         assertThat(one.etag()).hasSize(34).endsWith("-1");
-        assertThat(two.etag()).isEqualTo(await(flare.service.head(Requests.current(BUCKET, KEY))).etag());
+        assertThat(two.etag())
+                .isEqualTo(
+                        await(flare.service.head(Requests.current(BUCKET, KEY))).etag());
         await(uploads.complete(complete(upload, parts(one, two))));
         byte[] expected = new byte[CHUNK_BYTES + source.length];
         System.arraycopy(source, CHUNK_BYTES - 3, expected, 0, CHUNK_BYTES);
@@ -200,7 +201,8 @@ class MultipartRoundTripTest {
                 Optional.empty(),
                 WriteCondition.NONE)));
         assertThat(copied.copy().etag()).isEqualTo(copied.source().etag());
-        assertThat(await(flare.read(await(flare.service.get(Requests.current(BUCKET, third), info -> Optional.empty()))))
+        assertThat(await(flare.read(
+                                await(flare.service.get(Requests.current(BUCKET, third), info -> Optional.empty()))))
                         .toArray())
                 .isEqualTo(expected);
     }
@@ -219,7 +221,16 @@ class MultipartRoundTripTest {
             PartInfo one = put(upload, 1, first, checks(algorithm, value(algorithm, first)));
             PartInfo two = put(upload, 2, second, checks(algorithm, value(algorithm, second)));
             assertThat(one.checksum().orElseThrow().value()).isEqualTo(value(algorithm, first));
-            CompleteRequest wrong = new CompleteRequest(upload, parts(one, two), Optional.of(new BodyChecks.Expected(algorithm, "AAAA")), Optional.empty(), Optional.empty(), Optional.empty(), WriteCondition.NONE, Optional.empty(), Optional::empty);
+            CompleteRequest wrong = new CompleteRequest(
+                    upload,
+                    parts(one, two),
+                    Optional.of(new BodyChecks.Expected(algorithm, "AAAA")),
+                    Optional.empty(),
+                    Optional.empty(),
+                    Optional.empty(),
+                    WriteCondition.NONE,
+                    Optional.empty(),
+                    Optional::empty);
             assertThat(fault(uploads.complete(wrong))).isEqualTo(Fault.BAD_DIGEST);
             ObjectInfo info = await(uploads.complete(complete(upload, parts(one, two))));
             String kept = info.extras().checksum().orElseThrow().value();
@@ -247,7 +258,16 @@ class MultipartRoundTripTest {
             PartInfo[] stored = new PartInfo[contents.size()];
             Arrays.setAll(stored, i -> put(upload, 2 * i + 1, contents.get(i), BodyChecks.NONE));
             put(upload, 2, randomBytes(3, 9), BodyChecks.NONE);
-            Function<String, CompleteRequest> request = value -> new CompleteRequest(upload, parts(stored), Optional.of(new BodyChecks.Expected(crc, value)), Optional.empty(), Optional.empty(), Optional.empty(), WriteCondition.NONE, Optional.empty(), Optional::empty);
+            Function<String, CompleteRequest> request = value -> new CompleteRequest(
+                    upload,
+                    parts(stored),
+                    Optional.of(new BodyChecks.Expected(crc, value)),
+                    Optional.empty(),
+                    Optional.empty(),
+                    Optional.empty(),
+                    WriteCondition.NONE,
+                    Optional.empty(),
+                    Optional::empty);
 
             assertThat(fault(uploads.complete(request.apply(value(crc, contents.get(0))))))
                     .isEqualTo(Fault.BAD_DIGEST);
@@ -270,7 +290,16 @@ class MultipartRoundTripTest {
         assertThat(fault(uploads.complete(complete(upload, List.of(absent))))).isEqualTo(Fault.INVALID_PART);
         CompletedPart claimed = new CompletedPart(1, one.etag(), Optional.of("AAAA"));
         assertThat(fault(uploads.complete(complete(upload, List.of(claimed))))).isEqualTo(Fault.INVALID_PART);
-        assertThat(fault(uploads.complete(new CompleteRequest(upload, parts(one), Optional.empty(), Optional.empty(), Optional.of(1L), Optional.empty(), WriteCondition.NONE, Optional.empty(), Optional::empty))))
+        assertThat(fault(uploads.complete(new CompleteRequest(
+                        upload,
+                        parts(one),
+                        Optional.empty(),
+                        Optional.empty(),
+                        Optional.of(1L),
+                        Optional.empty(),
+                        WriteCondition.NONE,
+                        Optional.empty(),
+                        Optional::empty))))
                 .isEqualTo(Fault.INVALID_REQUEST);
         assertThat(fault(uploads.putPart(request(upload, 0, new byte[1], BodyChecks.NONE), body(new byte[1]))))
                 .isEqualTo(Fault.INVALID_ARGUMENT);
@@ -378,6 +407,15 @@ class MultipartRoundTripTest {
     }
 
     private static CompleteRequest complete(UploadRef upload, List<CompletedPart> parts) {
-        return new CompleteRequest(upload, parts, Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), WriteCondition.NONE, Optional.empty(), Optional::empty);
+        return new CompleteRequest(
+                upload,
+                parts,
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                WriteCondition.NONE,
+                Optional.empty(),
+                Optional::empty);
     }
 }

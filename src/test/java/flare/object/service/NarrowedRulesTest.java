@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import flare.metadata.ChangeCommand;
 import flare.metadata.ChangeQuery;
 import flare.metadata.Command;
+import flare.metadata.Commands;
 import flare.metadata.state.StoredMetadata;
 import flare.model.BucketId;
 import flare.model.BucketInfo.Document;
@@ -52,7 +53,7 @@ class NarrowedRulesTest {
         }
         metadata.execute(prepare(rule("one", "a"), rule("two", "a")));
         for (int i = 0; i < BACKLOG; i++) {
-            metadata.execute(new Command.PutObject(
+            metadata.execute(Commands.putObject(
                     bucket,
                     ObjectKey.of("a"),
                     1,

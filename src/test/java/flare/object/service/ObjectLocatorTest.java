@@ -196,7 +196,7 @@ class ObjectLocatorTest {
         try (ObjectFixture flare = ObjectFixture.of(system, 3, 3)) {
             flare.put(randomBytes(1, 100));
             assertThat(page(flare, 0, 256, true).pieces())
-                    .containsExactly(new Piece(0, 100, Optional.empty(), List.of()));
+                    .containsExactly(new Piece(0, 100, Optional.empty(), List.of(), Optional.empty()));
             flare.put(new byte[0]);
             assertThat(page(flare, 0, 256, true).pieces()).isEmpty();
         }

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import flare.metadata.ChangeCommand;
 import flare.metadata.ChangeQuery;
 import flare.metadata.Command;
+import flare.metadata.Commands;
 import flare.metadata.Query;
 import flare.metadata.state.StoredMetadata;
 import flare.model.BucketId;
@@ -167,7 +168,7 @@ class ReplicationStatusesTest {
 
     private void put(String... keys) {
         for (String key : keys) {
-            metadata.execute(new Command.PutObject(
+            metadata.execute(Commands.putObject(
                     bucket,
                     ObjectKey.of(key),
                     0,

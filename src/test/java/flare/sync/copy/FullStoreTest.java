@@ -29,7 +29,12 @@ class FullStoreTest {
                 KeyPlan.Depth.LISTING,
                 Instant.EPOCH);
         Mirror.Limits limits = new Mirror.Limits(1, new RateLimit(Long.MAX_VALUE), RetryPolicy.DEFAULT);
-        Mirror mirror = new Mirror(stub(Source.class, failing), stub(Sink.class, failing), limits, Clock.systemUTC());
+        Mirror mirror = new Mirror(
+                stub(Source.class, failing),
+                stub(Sink.class, failing),
+                limits,
+                new Mirror.FailurePolicy(false, failure -> false),
+                Clock.systemUTC());
         Mirror.Listener listener = stub(Mirror.Listener.class, (proxy, method, arguments) -> proxy);
         assertThatThrownBy(() -> mirror.run(List.of(plan).iterator(), Mirror.Mode.COPY, listener))
                 .isSameAs(full);

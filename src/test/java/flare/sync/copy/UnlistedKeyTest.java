@@ -54,7 +54,12 @@ class UnlistedKeyTest {
                 });
         Mirror.Limits limits = new Mirror.Limits(1, new RateLimit(Long.MAX_VALUE), RetryPolicy.DEFAULT);
         Findings findings = new Findings(new CopyOnWriteArrayList<>());
-        new Mirror(new HidingSource(atSource), unused, limits, Clock.systemUTC())
+        new Mirror(
+                        new HidingSource(atSource),
+                        unused,
+                        limits,
+                        new Mirror.FailurePolicy(false, failure -> false),
+                        Clock.systemUTC())
                 .run(List.of(plan).iterator(), Mirror.Mode.COMPARE, findings);
         return findings.kinds();
     }

@@ -9,6 +9,7 @@ import flare.metadata.ChangeCommand;
 import flare.metadata.ChangeQuery;
 import flare.metadata.ChangeSignal;
 import flare.metadata.Command;
+import flare.metadata.Commands;
 import flare.metadata.Metadata;
 import flare.metadata.Query;
 import flare.metadata.RaftStatus;
@@ -107,8 +108,8 @@ final class DeliverySimulation implements Metadata, AutoCloseable {
 
     SubscriptionId subscribe(String bucket, String target) {
         setTarget(target, "first");
-        SubscriptionId id = SubscriptionId.notification(
-                execute(new Command.CreateBucket(new BucketName(bucket))), new TargetName(target));
+        SubscriptionId id = new SubscriptionId(
+                execute(new Command.CreateBucket(new BucketName(bucket))), new TargetName(target), Optional.empty());
         setPrefix(id, "");
         return id;
     }
@@ -151,7 +152,7 @@ final class DeliverySimulation implements Metadata, AutoCloseable {
     }
 
     void put(SubscriptionId id, String key, String etag) {
-        execute(new Command.PutObject(
+        execute(Commands.putObject(
                 id.bucket(),
                 ObjectKey.of(key),
                 1,

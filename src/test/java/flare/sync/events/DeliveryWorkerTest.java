@@ -22,6 +22,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -237,8 +238,10 @@ class DeliveryWorkerTest extends DeliveryFixture {
 
     @Test
     void s3RecordsNameTheOwnerEvenAfterTheBucketIsDeleted() {
-        SubscriptionId owned = SubscriptionId.notification(
-                cluster.execute(new Command.CreateBucket(new BucketName("owned"), "anna-id")), photos.target());
+        SubscriptionId owned = new SubscriptionId(
+                cluster.execute(new Command.CreateBucket(new BucketName("owned"), "anna-id")),
+                photos.target(),
+                Optional.empty());
         for (SubscriptionId id : List.of(photos, owned)) {
             cluster.setPrefix(id, EventFormat.S3, "");
             cluster.put(id, "a", "e");

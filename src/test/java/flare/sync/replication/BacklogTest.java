@@ -7,6 +7,7 @@ import flare.background.worker.BlockingMetadata;
 import flare.metadata.ChangeCommand;
 import flare.metadata.ChangeQuery;
 import flare.metadata.Command;
+import flare.metadata.Commands;
 import flare.metadata.Query;
 import flare.metadata.state.StoredMetadata;
 import flare.model.BucketId;
@@ -183,7 +184,14 @@ class BacklogTest {
         put("later");
         Subscription saved = subscription();
         stored.execute(new ChangeCommand.AdvanceSubscriptions(
-                List.of(new ChangeCommand.Progress(saved.id(), saved.rulesRevision(), saved.cursor() + 1)),
+                List.of(new ChangeCommand.Progress(
+                        saved.id(),
+                        saved.rulesRevision(),
+                        saved.cursor() + 1,
+                        Optional.empty(),
+                        List.of(),
+                        List.of(),
+                        "")),
                 StoredMetadata.TERM));
         assertThat(hold.applies(due, midnight, stored.now)).isFalse();
     }
@@ -251,7 +259,7 @@ class BacklogTest {
 
     private void put(String key) {
         Command.NewContent empty = new Command.NewContent.Inline(new byte[0]);
-        stored.execute(new Command.PutObject(
+        stored.execute(Commands.putObject(
                 bucket, ObjectKey.of(key), 0, "etag", ObjectAttributes.NONE, empty, WriteCondition.NONE));
     }
 }

@@ -2,7 +2,6 @@ package flare.sync.replication;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import flare.sync.client.Md5;
 import flare.sync.client.RemoteResponse;
 import flare.util.Hashes;
 import java.util.ArrayList;

@@ -15,10 +15,6 @@ public record NewKey(
         @Nullable String expires,
         @Nullable String limit) {
 
-    public NewKey(@Nullable String accessKey, @Nullable String secretKey) {
-        this(accessKey, secretKey, null, null, null);
-    }
-
     @Override
     public String toString() {
         return "NewKey[accessKey=" + accessKey + "]";

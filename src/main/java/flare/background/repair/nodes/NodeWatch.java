@@ -63,16 +63,7 @@ public final class NodeWatch implements Worker {
             Predicate<NodeId> healthy,
             Predicate<NodeId> trusted,
             Predicate<NodeId> reopens,
-            Function<NodeId, String> names) {
-
-        public NodeChecks(
-                Predicate<NodeId> responding,
-                Predicate<NodeId> diskFailed,
-                Predicate<NodeId> healthy,
-                Predicate<NodeId> trusted) {
-            this(responding, diskFailed, healthy, trusted, node -> false, NodeId::toString);
-        }
-    }
+            Function<NodeId, String> names) {}
 
     private record Responding(long incarnation, long sinceNanos) {}
 

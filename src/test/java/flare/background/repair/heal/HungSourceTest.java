@@ -51,7 +51,8 @@ class HungSourceTest {
                     () -> CLUSTER,
                     settings.tokenTtl(),
                     Clock.systemUTC()),
-            settings);
+            settings,
+            Optional.empty());
 
     @AfterEach
     void stop() {

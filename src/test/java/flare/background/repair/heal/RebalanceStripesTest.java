@@ -7,6 +7,7 @@ import flare.background.repair.MemoryStripes;
 import flare.background.repair.World;
 import flare.background.worker.Worker;
 import flare.metadata.Command;
+import flare.metadata.Commands;
 import flare.metadata.Query;
 import flare.metadata.WorkerCursor;
 import flare.model.BlobId;
@@ -174,7 +175,7 @@ class RebalanceStripesTest {
             shards.add(new ChunkRecord(
                     id, World.CHUNK_BYTES, World.crc(id), List.of(new NodeId(nodes[position])), Optional.of(role)));
         }
-        world.blockingMetadata.submit(new Command.PutObject(
+        world.blockingMetadata.submit(Commands.putObject(
                 new BucketId(1),
                 ObjectKey.of(key),
                 (long) stripes * CODING.data() * World.CHUNK_BYTES,
