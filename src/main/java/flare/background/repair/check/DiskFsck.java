@@ -34,12 +34,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Compares the chunk records with the disks in both directions, finding recorded copies that are missing and stored
  * copies that are not recorded. The records and each node's inventory are sorted the same way, so they are merged page
- * by page while the cluster keeps serving clients.
- *
- * <p>An inventory and the records are never read at the same instant, so a discrepancy is reported only if a second
- * check confirms it. An apparently missing copy is requested from its node, and then its record is read again. An
- * apparently unrecorded copy is looked up with a linearizable read, and then requested from its node. Only ids are
- * compared; verifying the contents of all copies is the job of scrub.
+ * by page while the cluster keeps serving clients ({@link InventoryComparison}).
  *
  * <p>In repair mode, a missing copy is rebuilt if another copy of the chunk is verified to be good. A missing
  * shard is rebuilt if enough other shards are. Chunks that cannot be rebuilt are restored from the trash or from
@@ -55,7 +50,7 @@ public final class DiskFsck {
 
     private final BlockingMetadata metadata;
     private final DataNodes dataNodes;
-    private final CopyVerifier verifier;
+    private final InventoryComparison comparison;
     private final Optional<DiskRepair> repair;
     private final LostChunks.ReferentSearch referents;
     private final int batch;
@@ -68,13 +63,7 @@ public final class DiskFsck {
     private List<Referent> damaged = List.of();
 
     private long ofChunks;
-    private long onDisks;
-    private long inFlight;
     private long repaired;
-    private long orphans;
-    private long unlocated;
-    private long foreign;
-    private long unanswered;
     private final DiskFindings findings = new DiskFindings();
     private final Set<NodeId> lostNodes = new HashSet<>();
 
@@ -88,7 +77,7 @@ public final class DiskFsck {
             int batch) {
         this.metadata = metadata;
         this.dataNodes = dataNodes;
-        this.verifier = verifier;
+        this.comparison = new InventoryComparison(this::read, verifier, findings);
         this.repair = repair;
         this.referents = referents;
         this.batch = batch;
@@ -129,15 +118,15 @@ public final class DiskFsck {
                 findings.chunks,
                 ofChunks,
                 findings.copies,
-                onDisks,
-                inFlight,
+                comparison.onDisks,
+                comparison.inFlight,
                 findings.missing,
                 repaired,
                 findings.lost,
                 findings.doubtful,
-                orphans,
-                unlocated,
-                foreign,
+                comparison.orphans,
+                comparison.unlocated,
+                comparison.foreign,
                 isLast ? notAsked() : List.of(),
                 isLast ? findings.describe() : List.of(),
                 damaged.stream().map(DiskReport.Damaged::of).toList());
@@ -146,8 +135,8 @@ public final class DiskFsck {
     private List<String> notAsked() {
         List<String> notAsked = new ArrayList<>();
         walks.forEach(walk -> walk.failure().ifPresent(notAsked::add));
-        if (unanswered > 0) {
-            notAsked.add(Plurals.count(unanswered, "copy is", "copies are")
+        if (comparison.unanswered > 0) {
+            notAsked.add(Plurals.count(comparison.unanswered, "copy is", "copies are")
                     + " missing from the inventory of a node that did not respond to a " + "second check");
         }
         findings.lostChunks.failure().ifPresent(notAsked::add);
@@ -175,7 +164,7 @@ public final class DiskFsck {
                 : Optional.of(records.get(records.size() - 1).id());
         Map<ChunkId, SeenChunk> page = new LinkedHashMap<>();
         records.forEach(chunk -> page.put(chunk.id(), new SeenChunk(chunk)));
-        walks.forEach(walk -> compare(walk, page, last));
+        walks.forEach(walk -> comparison.compare(walk, page, last));
         List<SeenStripe> stripes = new ArrayList<>();
         for (Stripe stripe : Stripe.allOf(records)) {
             List<SeenChunk> shards = stripe.shards().stream()
@@ -194,126 +183,6 @@ public final class DiskFsck {
                         .toList()));
         after = last;
         compared = last.isEmpty();
-    }
-
-    private void compare(InventoryWalk walk, Map<ChunkId, SeenChunk> page, Optional<ChunkId> last) {
-        Map<ChunkId, SeenChunk> recordedHere = new HashMap<>();
-        page.forEach((id, observed) -> {
-            if (observed.chunk.nodes().contains(walk.id())) {
-                recordedHere.put(id, observed);
-            }
-        });
-        for (List<ChunkId> listed = walk.next(last); !listed.isEmpty(); listed = walk.next(last)) {
-            onDisks += listed.size();
-            List<ChunkId> unrecorded = new ArrayList<>();
-            for (ChunkId chunk : listed) {
-                SeenChunk observed = recordedHere.remove(chunk);
-                if (observed == null) {
-                    unrecorded.add(chunk);
-                } else {
-                    observed.seen++;
-                }
-            }
-            explain(walk.id(), unrecorded, page);
-        }
-        if (walk.failure().isEmpty() && !recordedHere.isEmpty()) {
-            recheckMissing(walk.id(), recordedHere);
-        }
-    }
-
-    /** Rechecks copies that are absent from the node's inventory, because the inventory may be out of date. */
-    private void recheckMissing(NodeId node, Map<ChunkId, SeenChunk> unseen) {
-        Map<ChunkId, Verdict> verdicts = verify(
-                node,
-                unseen.values().stream()
-                        .map(observed -> new ChunkRecord(
-                                observed.chunk.id(), observed.chunk.length(), observed.chunk.crc32c(), List.of(node)))
-                        .toList());
-        List<SeenChunk> gone = new ArrayList<>();
-        verdicts.forEach((chunk, verdict) -> {
-            SeenChunk observed = Objects.requireNonNull(unseen.get(chunk));
-            switch (verdict) {
-                case GOOD -> observed.seen++;
-                case MISSING, CORRUPT -> gone.add(observed);
-                case UNREADABLE, UNKNOWN, NO_RESPONSE -> unanswered++;
-            }
-        });
-        if (gone.isEmpty()) {
-            return;
-        }
-        Map<ChunkId, CopyStatus> statuses = statuses(
-                node, gone.stream().map(observed -> observed.chunk.id()).toList());
-        for (SeenChunk observed : gone) {
-            if (statuses.get(observed.chunk.id()) == CopyStatus.LOCATED) {
-                observed.gone.add(node);
-            } else {
-                observed.seen++;
-            }
-        }
-    }
-
-    private void explain(NodeId node, List<ChunkId> unrecorded, Map<ChunkId, SeenChunk> page) {
-        if (unrecorded.isEmpty()) {
-            return;
-        }
-        Map<ChunkId, CopyStatus> statuses = statuses(node, unrecorded);
-        inFlight += statuses.values().stream()
-                .filter(status -> status == CopyStatus.IN_FLIGHT)
-                .count();
-        statuses.values().removeIf(DiskFsck::isExplained);
-        // Ignore copies that were deleted after the inventory was read, but keep those whose node does not respond.
-        // Only existence matters here, so the length and checksum are dummy values.
-        Map<ChunkId, Verdict> there = verify(
-                node,
-                statuses.keySet().stream()
-                        .map(chunk -> new ChunkRecord(chunk, 1, 0, List.of(node)))
-                        .toList());
-        statuses.keySet().removeIf(chunk -> there.get(chunk) == Verdict.MISSING);
-        statuses.forEach((chunk, status) -> {
-            switch (status) {
-                case ORPHAN -> {
-                    orphans++;
-                    findings.add("chunk " + chunk + ": orphan copy on node " + node + " (nothing refers to the chunk)");
-                }
-                case UNLOCATED -> {
-                    unlocated++;
-                    Optional.ofNullable(page.get(chunk)).ifPresent(observed -> observed.spare.add(node));
-                    findings.add("chunk " + chunk + ": node " + node + " has a copy that is not in the chunk's record");
-                }
-                case UNKNOWN_SESSION -> {
-                    foreign++;
-                    findings.add("chunk " + chunk + ": node " + node
-                            + " has a copy from an unknown session; the disk belongs to another cluster, or "
-                            + "metadata was lost");
-                }
-                case LOCATED, PENDING, FREED, IN_FLIGHT ->
-                    throw new IllegalStateException("Unexpected copy status " + status);
-            }
-        });
-    }
-
-    private Map<ChunkId, Verdict> verify(NodeId node, List<ChunkRecord> copies) {
-        Map<ChunkId, Verdict> verdicts = new LinkedHashMap<>();
-        verifier.verify(copies)
-                .forEach((chunk, byNode) -> verdicts.put(chunk, Objects.requireNonNull(byNode.get(node))));
-        return verdicts;
-    }
-
-    private static boolean isExplained(CopyStatus status) {
-        return switch (status) {
-            case LOCATED, PENDING, FREED, IN_FLIGHT -> true;
-            case UNLOCATED, ORPHAN, UNKNOWN_SESSION -> false;
-        };
-    }
-
-    private Map<ChunkId, CopyStatus> statuses(NodeId node, Collection<ChunkId> chunks) {
-        List<ChunkId> ids = List.copyOf(chunks);
-        List<CopyStatus> results = read(new Query.ExplainCopies(node, ids));
-        Map<ChunkId, CopyStatus> statuses = new LinkedHashMap<>();
-        for (int i = 0; i < ids.size(); i++) {
-            statuses.put(ids.get(i), results.get(i));
-        }
-        return statuses;
     }
 
     private void recover(DiskRepair repairer, Map<ChunkId, SeenChunk> page, List<SeenStripe> stripes) {
@@ -370,7 +239,7 @@ public final class DiskFsck {
                 .map(observed -> observed.chunk.id())
                 .toList();
         if (!withoutLocation.isEmpty()) {
-            statuses(NO_NODE, withoutLocation).forEach((chunk, status) -> {
+            comparison.statuses(NO_NODE, withoutLocation).forEach((chunk, status) -> {
                 if (status == CopyStatus.UNLOCATED) {
                     findings.reportLost(
                             Objects.requireNonNull(page.get(chunk)), "the metadata has no record of its copies");
