@@ -8,6 +8,7 @@ import flare.metadata.Command;
 import flare.metadata.CommitLimit;
 import flare.metadata.FeatureLevel;
 import flare.metadata.Query;
+import flare.metadata.StoreFlag;
 import flare.metadata.WorkerCursor;
 import flare.model.Fault;
 import flare.model.FlareException;
@@ -84,7 +85,7 @@ public final class SettingsAdministration {
             return apply(new Command.SetCoding(policy, OptionalLong.empty()))
                     .thenCompose(changed -> change.choice().isEmpty()
                             ? CompletableFuture.completedStage(changed)
-                            : control(WorkerCursor.INITIAL_CODING, Command.WorkerAction.RESUME)
+                            : CommitLimit.submitAdmin(reader.metadata(), StoreFlag.INITIAL_CODING.clear())
                                     .thenApply(done -> changed))
                     .thenApply(changed -> toJson(changed, warning(changed.settings(), increase)));
         });
@@ -94,27 +95,22 @@ public final class SettingsAdministration {
      * Records that an operator has chosen the settings, so that Flare does not raise them, and then makes the change.
      * The order keeps the protection worker from undoing the change.
      *
-     * @param flags the {@link WorkerCursor#CHOSEN_COPIES} and similar flags of the changed settings
+     * @param flags the {@link StoreFlag#CHOSEN_COPIES} and similar flags of the changed settings
      */
     public CompletionStage<Status.Cluster> choose(
-            List<String> flags, Supplier<CompletionStage<Status.Cluster>> change) {
+            List<StoreFlag> flags, Supplier<CompletionStage<Status.Cluster>> change) {
         if (flags.isEmpty()) {
             return change.get();
         }
-        String flag = flags.get(0);
+        StoreFlag flag = flags.get(0);
         Supplier<CompletionStage<Status.Cluster>> rest = () -> choose(flags.subList(1, flags.size()), change);
-        return reader.read(new Query.GetWorker(flag))
-                .thenCompose(before -> before.paused()
+        return flag.read(reader::read).thenCompose(wasSet -> wasSet
                         ? rest.get()
-                        : control(flag, Command.WorkerAction.PAUSE)
+                        : CommitLimit.submitAdmin(reader.metadata(), flag.set())
                                 .thenCompose(done -> rest.get())
-                                .exceptionallyCompose(failure -> control(flag, Command.WorkerAction.RESUME)
+                                .exceptionallyCompose(failure -> CommitLimit.submitAdmin(reader.metadata(), flag.clear())
                                         .handle((done, ignored) -> failure)
                                         .thenCompose(CompletableFuture::failedStage)));
-    }
-
-    private CompletionStage<Command.Done> control(String flag, Command.WorkerAction action) {
-        return CommitLimit.submitAdmin(reader.metadata(), new Command.ControlWorker(flag, action));
     }
 
     /** Commits the change and waits for it to take effect, so that the caller's next upload gets the new redundancy. */

@@ -1,10 +1,12 @@
 package flare.metadata;
 
 import flare.model.NodeId;
+import java.nio.charset.StandardCharsets;
 import java.util.Collections;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -42,32 +44,8 @@ public record WorkerCursor(String position, Map<String, Long> numbers) {
     /** The name of the worker that deletes data from disks. A restore pauses it. */
     public static final String RECLAIM = "reclaim";
 
-    /** The name of a flag that is paused while a new cluster has not applied its configured coding scheme yet. */
-    public static final String INITIAL_CODING = "initial-coding";
-
-    /** The name of a flag that is paused until a new store with {@code flare.disks} has its voters and its coding. */
-    public static final String NEW_STORE = "new-store";
-
-    /** The name of a flag that is paused if an operator has set the number of copies. */
-    public static final String CHOSEN_COPIES = "chosen-copies";
-
-    /** The name of a flag that is paused if an operator has set the coding. */
-    public static final String CHOSEN_CODING = "chosen-coding";
-
-    /** The name of a flag that is paused if an operator has set the failure domain. */
-    public static final String CHOSEN_DOMAIN = "chosen-domain";
-
     /** The name of the worker that raises the redundancy to that of a new store. */
     public static final String PROTECT = "protect";
-
-    /** The name of a flag that is paused if the store was created with all of MinIO's behavior. */
-    public static final String MINIO_STORE = "minio-store";
-
-    /** The name of a flag that is paused from a restore until a store with {@code flare.disks} has its voters again. */
-    public static final String RESTORED_STORE = "restored-store";
-
-    /** The name of a flag that is paused from the restore of metadata below {@link FeatureLevel#REVOCATIONS} until the upgrade is recorded. */
-    public static final String RESTORED_UPGRADE = "restored-upgrade";
 
     /** The name of the worker that rewrites stored blobs in the current scheme. It is paused if it was canceled. */
     public static final String RECODE = "recode";
@@ -93,6 +71,16 @@ public record WorkerCursor(String position, Map<String, Long> numbers) {
 
     public WorkerCursor {
         numbers = Collections.unmodifiableMap(new TreeMap<>(numbers));
+    }
+
+    /** Derives a worker name from any text. The digits of the text's hash are replaced, because names consist of letters. */
+    public static String nameOf(String prefix, String text) {
+        StringBuilder name = new StringBuilder(prefix);
+        UUID.nameUUIDFromBytes(text.getBytes(StandardCharsets.UTF_8))
+                .toString()
+                .chars()
+                .forEach(c -> name.append((char) (Character.isDigit(c) ? c - '0' + 'g' : c)));
+        return name.toString();
     }
 
     /** Returns the cursor of {@link #ZONE_CHECK} after a successful scan for the given start number. */

@@ -9,6 +9,7 @@ import flare.data.health.NodeView;
 import flare.metadata.Command;
 import flare.metadata.Metadata;
 import flare.metadata.Query;
+import flare.metadata.StoreFlag;
 import flare.metadata.WorkerCursor;
 import flare.model.Machine;
 import flare.model.NodeState;
@@ -31,7 +32,7 @@ import org.slf4j.LoggerFactory;
  * Applies {@code flare.coding} to a new cluster, and keeps this process from reporting ready before it can write stripes.
  *
  * <p>The scheme cannot be part of the command that creates the cluster, because it needs a feature level and data nodes
- * that the cluster gets only later. The flag {@link WorkerCursor#INITIAL_CODING} records that the scheme is still to be
+ * that the cluster gets only later. The flag {@link StoreFlag#INITIAL_CODING} records that the scheme is still to be
  * applied, so that a restart in between does not leave the cluster without it.
  */
 final class InitialCoding {
@@ -67,14 +68,8 @@ final class InitialCoding {
 
     void start(ActorSystem<?> system, SettingsAdministration administration, ShutdownStack shutdown) {
         if (notReadyReason.isPresent()) {
-            Cancellable polls = system.scheduler()
-                    .scheduleWithFixedDelay(
-                            Duration.ZERO,
-                            POLL_INTERVAL,
-                            () -> poll(administration),
-                            system.dispatchers().lookup(DispatcherSelector.blocking()));
-            var unused = ready.thenRun(polls::cancel);
-            shutdown.add("initial coding", polls::cancel);
+            Cancellable polls = shutdown.repeat("initial coding", system, Duration.ZERO, POLL_INTERVAL, () -> poll(administration));
+var unused = ready.thenRun(polls::cancel);
         }
     }
 
@@ -92,7 +87,7 @@ final class InitialCoding {
 
     private Optional<String> step(SettingsAdministration administration) {
         CodingChoice choice = settings.coding().choice();
-        boolean pending = !choice.isOff() && metadata.isPaused(WorkerCursor.INITIAL_CODING);
+        boolean pending = !choice.isOff() && metadata.isSet(StoreFlag.INITIAL_CODING);
         if (!areNodesProbed(pending)) {
             nodes.refresh();
             return waitingFor("the data nodes are being discovered");
@@ -113,7 +108,7 @@ final class InitialCoding {
             }
             metadata.await(administration.changeCoding(new CodingChange(Optional.of(choice), initialDomain()), false));
         } else if (pending) {
-            metadata.submit(new Command.ControlWorker(WorkerCursor.INITIAL_CODING, Command.WorkerAction.RESUME));
+            metadata.submit(StoreFlag.INITIAL_CODING.clear());
         }
         CodingPolicy stored = storedPolicy();
         if (!stored.equals(nodes.clusterSettings().coding())) {

@@ -4,6 +4,7 @@ import flare.background.worker.BlockingMetadata;
 import flare.config.Settings;
 import flare.metadata.Command;
 import flare.metadata.RaftPeerView;
+import flare.metadata.StoreFlag;
 import flare.metadata.WorkerCursor;
 import flare.metadata.peer.RaftMetadata;
 import flare.model.FlareException;
@@ -19,10 +20,10 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Delays the start of a new store with {@code flare.disks} until it has its voters and its coding. Until then, the S3
- * port stays closed. The flag {@link WorkerCursor#NEW_STORE} makes an interrupted first start continue to wait, whereas
+ * port stays closed. The flag {@link StoreFlag#NEW_STORE} makes an interrupted first start continue to wait, whereas
  * a store that has been complete once starts with its remaining disks.
  *
- * <p>A restored store also begins with one voter, and waits in the same way ({@link WorkerCursor#RESTORED_STORE}). It may
+ * <p>A restored store also begins with one voter, and waits in the same way ({@link StoreFlag#RESTORED_STORE}). It may
  * have lost disks, so it needs only the voters that its remaining disks allow.
  */
 public final class NewStore {
@@ -98,12 +99,12 @@ public final class NewStore {
                 // Voters cannot be added on full or read-only disks, which must not prevent reads.
                 return opened.raft().isReadOnly()
                         ? Optional.empty()
-                        : clearUnless(WorkerCursor.RESTORED_STORE, this::describeUnfinishedRestore);
+                        : clearUnless(StoreFlag.RESTORED_STORE, this::describeUnfinishedRestore);
             }
             return coding.notReadyReason()
                     .filter(reason -> !hasSeparateDataNodes)
                     .or(() -> clearUnless(
-                            WorkerCursor.NEW_STORE,
+                            StoreFlag.NEW_STORE,
                             () -> disks.describeMissing().or(this::describeMissingVoters)));
         } catch (RuntimeException e) {
             // Requests fail while the leader changes, which it does whenever voters were added.
@@ -111,13 +112,13 @@ public final class NewStore {
         }
     }
 
-    private Optional<String> clearUnless(String flag, Supplier<Optional<String>> obstacle) {
-        if (!metadata.isPaused(flag)) {
+    private Optional<String> clearUnless(StoreFlag flag, Supplier<Optional<String>> obstacle) {
+        if (!metadata.isSet(flag)) {
             return Optional.empty();
         }
         Optional<String> reason = obstacle.get();
         if (reason.isEmpty()) {
-            metadata.submit(new Command.ControlWorker(flag, Command.WorkerAction.RESUME));
+            metadata.submit(flag.clear());
         }
         return reason;
     }

@@ -5,6 +5,7 @@ import flare.admin.SettingsAdministration;
 import flare.admin.json.Status;
 import flare.config.PlacementSettings.Strategy;
 import flare.metadata.Command;
+import flare.metadata.StoreFlag;
 import flare.metadata.WorkerCursor;
 import flare.model.Fault;
 import flare.model.FlareException;
@@ -59,9 +60,9 @@ final class SettingsRoutes extends AdminRoutes {
                         "The settings coding and failure-domain cannot be combined with other settings; change them separately");
             }
             boolean forced = query.getBoolean("force");
-            List<String> flags = new ArrayList<>();
-            coding.ifPresent(chosen -> flags.add(WorkerCursor.CHOSEN_CODING));
-            domain.ifPresent(chosen -> flags.add(WorkerCursor.CHOSEN_DOMAIN));
+            List<StoreFlag> flags = new ArrayList<>();
+            coding.ifPresent(chosen -> flags.add(StoreFlag.CHOSEN_CODING));
+            domain.ifPresent(chosen -> flags.add(StoreFlag.CHOSEN_DOMAIN));
             return settings.choose(flags, () -> settings.changeCoding(new CodingChange(coding, domain), forced));
         }
         if (copies.isEmpty() && strategy.isEmpty()) {
@@ -75,7 +76,7 @@ final class SettingsRoutes extends AdminRoutes {
                     "Setting feature-level completes an upgrade and cannot be combined with other settings");
         }
         return settings.choose(
-                copies.isPresent() ? List.of(WorkerCursor.CHOSEN_COPIES) : List.of(),
+                copies.isPresent() ? List.of(StoreFlag.CHOSEN_COPIES) : List.of(),
                 () -> settings.change(new Command.SetClusterSettings(copies, strategy)));
     }
 

@@ -4,6 +4,7 @@ import flare.metadata.ChangeSignal;
 import flare.metadata.Command;
 import flare.metadata.Metadata;
 import flare.metadata.Query;
+import flare.metadata.StoreFlag;
 import flare.model.Fault;
 import flare.model.FlareException;
 import flare.model.text.Durations;
@@ -56,8 +57,12 @@ public final class BlockingMetadata {
         return metadata.changes();
     }
 
-    public boolean isPaused(String flag) {
-        return read(new Query.GetWorker(flag)).paused();
+    public boolean isPaused(String worker) {
+        return read(new Query.GetWorker(worker)).paused();
+    }
+
+    public boolean isSet(StoreFlag flag) {
+        return flag.isSet(this::read);
     }
 
     /** Returns the log index of the last command applied by this process. */

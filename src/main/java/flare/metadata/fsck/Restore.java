@@ -3,6 +3,7 @@ package flare.metadata.fsck;
 import flare.metadata.ClusterState;
 import flare.metadata.Command;
 import flare.metadata.FeatureLevel;
+import flare.metadata.StoreFlag;
 import flare.metadata.WorkerCursor;
 import flare.metadata.codec.ValueCodec;
 import flare.metadata.rows.EntryBatch;
@@ -68,12 +69,11 @@ public final class Restore {
         List<Long> ids = sessions(batch);
         ids.forEach(id -> SessionCommands.end(batch, id));
         sessions = ids.size();
-        for (String name : List.of(WorkerCursor.RECLAIM, WorkerCursor.RESTORED_STORE)) {
-            new WorkerCommands(entry).control(new Command.ControlWorker(name, Command.WorkerAction.PAUSE));
-        }
+        WorkerCommands workers = new WorkerCommands(entry);
+        workers.control(new Command.ControlWorker(WorkerCursor.RECLAIM, Command.WorkerAction.PAUSE));
+        workers.control(StoreFlag.RESTORED_STORE.set());
         if (before.featureLevel() < FeatureLevel.REVOCATIONS) {
-            new WorkerCommands(entry)
-                    .control(new Command.ControlWorker(WorkerCursor.RESTORED_UPGRADE, Command.WorkerAction.PAUSE));
+            workers.control(StoreFlag.RESTORED_UPGRADE.set());
         }
     }
 

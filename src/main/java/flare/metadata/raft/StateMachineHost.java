@@ -4,6 +4,7 @@ import flare.config.RaftSettings;
 import flare.metadata.ChangeSignal;
 import flare.metadata.PeerIds;
 import flare.metadata.Query;
+import flare.metadata.StoreFlag;
 import flare.metadata.WorkerCursor;
 import flare.metadata.files.MetaDirectory;
 import flare.metadata.files.StoredConfiguration;
@@ -154,8 +155,7 @@ final class StateMachineHost implements StateMachineCallbacks {
             // Only a process with flare.disks waits for its voters.
             boolean pending = local.hasDisks()
                     && node.live()
-                            .read(state -> state.query(new Query.GetWorker(WorkerCursor.RESTORED_STORE)))
-                            .paused();
+                            .read(state -> StoreFlag.RESTORED_STORE.isSet(state::query));
             return CompletableFuture.completedFuture(pending ? request : Message.EMPTY);
         }
         if (PeerLocation.isRequest(request)) {

@@ -1,10 +1,14 @@
 package flare.node.process;
 
 import flare.StartFailedException;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
+import org.apache.pekko.actor.Cancellable;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -50,6 +54,13 @@ public final class ShutdownStack implements AutoCloseable {
         }
         Await.uninterrupted(step::close);
         throw new StartFailedException("Stopped during startup");
+    }
+
+    /** Repeats a task on the blocking dispatcher until shutdown, with {@code pause} between the runs. */
+    public Cancellable repeat(String name, ActorSystem<?> system, Duration firstDelay, Duration pause, Runnable task) {
+        Cancellable runs = system.scheduler().scheduleWithFixedDelay(firstDelay, pause, task, system.dispatchers().lookup(DispatcherSelector.blocking()));
+        add(name, runs::cancel);
+        return runs;
     }
 
     /**

@@ -8,6 +8,7 @@ import flare.metadata.Command;
 import flare.metadata.FeatureLevel;
 import flare.metadata.Metadata;
 import flare.metadata.Query;
+import flare.metadata.StoreFlag;
 import flare.metadata.WorkerCursor;
 import flare.model.layout.CodingChoice;
 import flare.node.process.Await;
@@ -79,15 +80,15 @@ public final class ClusterInitializer {
                 settings.object().chunkSize().toInt(),
                 settings.placement().strategy().spelling());
         if (!coding.isOff()) {
-            requests.retry(() -> markIfNew(WorkerCursor.INITIAL_CODING));
+            requests.retry(() -> markIfNew(StoreFlag.INITIAL_CODING));
         }
         // Also check the object count, because older versions store objects without clearing NEW_STORE.
         boolean incomplete = usesDisks
-                && requests.retry(() -> markIfNew(WorkerCursor.NEW_STORE))
+                && requests.retry(() -> markIfNew(StoreFlag.NEW_STORE))
                 && requests.retry(() -> metadata.read(new Query.GetCounts())).objects() == 0;
-        boolean restored = usesDisks && isFlagSet(WorkerCursor.RESTORED_STORE);
+        boolean restored = usesDisks && isFlagSet(StoreFlag.RESTORED_STORE);
         boolean createdForMinio = settings.s3().minioCompatible() == MinioBehavior.Choice.AUTO
-                && requests.retry(() -> markIfNew(WorkerCursor.MINIO_STORE));
+                && requests.retry(() -> markIfNew(StoreFlag.MINIO_STORE));
         UUID proposed = UUID.randomUUID();
         ClusterState state = requests.retry(() -> metadata.submit(new Command.InitCluster(proposed, seed)));
         warnIfCopiesAreIgnored(state.settings().wantedCopies());
@@ -97,8 +98,8 @@ public final class ClusterInitializer {
                 incomplete,
                 restored,
                 createdForMinio,
-                isFlagSet(RootCredentialsFlag.NAME),
-                isFlagSet(WorkerCursor.RESTORED_UPGRADE));
+                isFlagSet(StoreFlag.ROOT_CREDENTIALS),
+                isFlagSet(StoreFlag.RESTORED_UPGRADE));
     }
 
     /** Returns false if the level is lower or cannot be read at the moment, for example during an election. */
@@ -117,7 +118,7 @@ public final class ClusterInitializer {
     private void warnIfCopiesAreIgnored(int copies) {
         if (settings.object().copies() > copies
                 && !settings.isDerivedFromDisks("flare.copies")
-                && isFlagSet(WorkerCursor.CHOSEN_COPIES)) {
+                && isFlagSet(StoreFlag.CHOSEN_COPIES)) {
             LOG.warn(
                     "Ignoring flare.copies = {}, because an operator has set"
                             + " copies={}. To change the number of copies for new and existing objects, run "
@@ -129,16 +130,16 @@ public final class ClusterInitializer {
     }
 
     /** The read is linearizable, because a peer that is still catching up would miss the flag. */
-    private boolean isFlagSet(String flag) {
-        return requests.retry(() -> metadata.read(new Query.GetWorker(flag))).paused();
+    private boolean isFlagSet(StoreFlag flag) {
+        return requests.retry(() -> flag.read(metadata::read));
     }
 
     /** Sets a flag if the cluster does not exist yet. Returns true if the flag is set, also from an earlier start. */
-    private CompletionStage<Boolean> markIfNew(String flag) {
+    private CompletionStage<Boolean> markIfNew(StoreFlag flag) {
         return metadata.read(new Query.GetCluster())
                 .thenCompose(cluster -> cluster.isPresent()
-                        ? metadata.read(new Query.GetWorker(flag)).thenApply(state -> state.paused())
-                        : metadata.submit(new Command.ControlWorker(flag, Command.WorkerAction.PAUSE))
+                        ? flag.read(metadata::read)
+                        : metadata.submit(flag.set())
                                 .thenApply(done -> true));
     }
 }

@@ -6,25 +6,18 @@ import flare.metadata.Command;
 import flare.metadata.Metadata;
 import flare.metadata.Query;
 import flare.metadata.StartupWrites;
+import flare.metadata.StoreFlag;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 
-/**
- * Remembers that a store has run with root credentials, so that a start without them is refused. The flag is
- * the pause flag of a worker that does not exist. Every feature level can store it, and older versions ignore it.
- */
+/** Remembers that a store has run with root credentials, so that a start without them is refused. */
 public final class RootCredentialsFlag {
 
     public static final String UPGRADE_WARNING =
             "this store runs without root credentials, so every local program and every"
                     + " client of a local proxy has full access. The previous version did not record whether it had credentials."
                     + " If it had, restart with FLARE_ROOT_ACCESS_KEY and FLARE_ROOT_SECRET_KEY";
-
-    static final String NAME = "root-credentials";
-
-    /** A flag that is set once the operator has removed the credentials, after which their traces are ignored. */
-    private static final String REMOVED = "root-credentials-removed";
 
     private RootCredentialsFlag() {}
 
@@ -33,7 +26,7 @@ public final class RootCredentialsFlag {
             boolean isSet, Settings settings, Metadata metadata, Set<UUID> ownNodes, StartupWrites writes) {
         if (settings.s3().hasCredentials()) {
             if (!isSet) {
-                writes.submit("record that this store has root credentials", () -> set(metadata, NAME, true));
+                writes.submit("record that this store has root credentials", () -> metadata.submit(StoreFlag.ROOT_CREDENTIALS.set()));
             }
             return;
         }
@@ -51,17 +44,11 @@ public final class RootCredentialsFlag {
     public static void remove(Metadata metadata, StartupWrites writes) {
         writes.submit(
                 "record that this store has no root credentials",
-                () -> set(metadata, REMOVED, true).thenCompose(done -> set(metadata, NAME, false)));
+                () -> metadata.submit(StoreFlag.ROOT_CREDENTIALS_REMOVED.set()).thenCompose(done -> metadata.submit(StoreFlag.ROOT_CREDENTIALS.clear())));
     }
 
     private static boolean wereRemoved(Metadata metadata) {
         return StartupRequests.READS
-                .retry(() -> metadata.read(new Query.GetWorker(REMOVED)))
-                .paused();
-    }
-
-    private static CompletionStage<Command.Done> set(Metadata metadata, String flag, boolean value) {
-        return metadata.submit(
-                new Command.ControlWorker(flag, value ? Command.WorkerAction.PAUSE : Command.WorkerAction.RESUME));
+                .retry(() -> StoreFlag.ROOT_CREDENTIALS_REMOVED.read(metadata::read));
     }
 }

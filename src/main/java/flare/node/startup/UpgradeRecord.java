@@ -6,6 +6,7 @@ import flare.metadata.FeatureLevel;
 import flare.metadata.Metadata;
 import flare.metadata.Query;
 import flare.metadata.StartupWrites;
+import flare.metadata.StoreFlag;
 import flare.metadata.WorkerCursor;
 import java.util.concurrent.CompletionStage;
 
@@ -41,10 +42,9 @@ public final class UpgradeRecord {
                             WORKER, WorkerCursor.NONE, metadata.status().term()))));
         }
         if (initial.upgradedByRestore()) {
-            var clearFlag = new Command.ControlWorker(WorkerCursor.RESTORED_UPGRADE, Command.WorkerAction.RESUME);
             writes.submit(
                     "finish the upgrade of the restored metadata",
-                    () -> recorded.thenCompose(done -> metadata.submit(clearFlag)));
+                    () -> recorded.thenCompose(done -> metadata.submit(StoreFlag.RESTORED_UPGRADE.clear())));
         }
     }
 }

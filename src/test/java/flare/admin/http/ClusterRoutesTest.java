@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import flare.admin.json.NodeHealth;
 import flare.metadata.Command;
+import flare.metadata.StoreFlag;
 import flare.metadata.WorkerCursor;
 import flare.model.NodeId;
 import java.util.List;
@@ -163,7 +164,7 @@ class ClusterRoutesTest extends AdminPortFixture {
                 .isEqualTo(200);
         assertThat(metadata.submitted)
                 .containsExactly(
-                        new Command.ControlWorker(WorkerCursor.CHOSEN_COPIES, Command.WorkerAction.PAUSE),
+                        StoreFlag.CHOSEN_COPIES.set(),
                         new Command.SetClusterSettings(Optional.of(2), Optional.of("consistent-hash")));
         for (String wrong : List.of("", "?copies=many", "?colour=red", "?feature-level=2&copies=2")) {
             assertThat(send(LOOPBACK, HttpRequest.POST("/admin/settings" + wrong))

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import flare.cli.FlareCommand;
 import flare.metadata.Command;
+import flare.metadata.StoreFlag;
 import flare.metadata.WorkerCursor;
 import flare.testing.FreePorts;
 import java.io.IOException;
@@ -70,7 +71,7 @@ class RestoredMachineTest {
         await().during(Duration.ofSeconds(2)).atMost(DiskProcess.LIMIT).until(old.failures::isEmpty);
 
         DiskProcess.get(restored.metadata()
-                .submit(new Command.ControlWorker(WorkerCursor.RESTORED_STORE, Command.WorkerAction.RESUME)));
+                .submit(StoreFlag.RESTORED_STORE.clear()));
         awaitFailureAndStopBoth();
         assertThatThrownBy(old::open).hasMessageContaining(OUTDATED);
 

@@ -10,6 +10,7 @@ import flare.metadata.InMemoryMetadata;
 import flare.metadata.Metadata;
 import flare.metadata.Query;
 import flare.metadata.StartupWrites;
+import flare.metadata.StoreFlag;
 import flare.metadata.UnwritableMetadata;
 import flare.metadata.WorkerCursor;
 import java.time.Duration;
@@ -46,7 +47,7 @@ class UpgradeRecordTest {
 
     @Test
     void recordsTheRestoreOfAnOldBackupOnce() {
-        await(metadata.submit(new Command.ControlWorker(WorkerCursor.RESTORED_UPGRADE, Command.WorkerAction.PAUSE)));
+        await(metadata.submit(StoreFlag.RESTORED_UPGRADE.set()));
         start(1000);
         start(2000);
 
@@ -81,8 +82,7 @@ class UpgradeRecordTest {
 
     private ClusterInitializer.Result initialState() {
         ClusterState state = await(metadata.read(new Query.GetCluster())).orElseThrow();
-        boolean upgradedByRestore = await(metadata.read(new Query.GetWorker(WorkerCursor.RESTORED_UPGRADE)))
-                .paused();
+        boolean upgradedByRestore = await(StoreFlag.RESTORED_UPGRADE.read(metadata::read));
         return new ClusterInitializer.Result(state, false, false, false, false, false, upgradedByRestore);
     }
 

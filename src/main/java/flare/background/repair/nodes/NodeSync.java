@@ -8,6 +8,7 @@ import flare.data.DataNode.NodeHealth;
 import flare.metadata.ClusterState;
 import flare.metadata.Command;
 import flare.metadata.Query;
+import flare.metadata.StoreFlag;
 import flare.metadata.WorkerCursor;
 import flare.model.FlareException;
 import flare.model.Machine;
@@ -235,7 +236,7 @@ public final class NodeSync implements Worker {
     private double defaultWeight(UUID added, Collection<NodeInfo> existing, Collection<List<Response>> responses) {
         // A new cluster registers its nodes before it applies the configured scheme. Read the flag first, because it is
         // cleared only after the scheme is stored.
-        if (!metadata.isPaused(WorkerCursor.INITIAL_CODING)
+        if (!metadata.isSet(StoreFlag.INITIAL_CODING)
                 && !DefaultWeight.followsSize(metadata.read(new Query.GetCluster()))) {
             return DefaultWeight.UNIFORM;
         }

@@ -3,6 +3,7 @@ package flare.background.repair.nodes;
 import flare.background.worker.BlockingMetadata;
 import flare.metadata.ClusterSettings;
 import flare.metadata.Query;
+import flare.metadata.StoreFlag;
 import flare.metadata.WorkerCursor;
 import flare.model.layout.Coding;
 import flare.model.layout.CodingChoice;
@@ -21,13 +22,13 @@ public record ProtectionGoal(int copies, CodingChoice coding, boolean spreads, b
     /** Returns the goal that is left after the operator's commands. A goal is never used to lower a setting. */
     public ProtectionGoal withoutChosen(BlockingMetadata metadata, ClusterSettings current) {
         // Earlier versions set no flags. If their copies were changed and are 1, only an operator can have done so.
-        boolean hasCopies = metadata.isPaused(WorkerCursor.CHOSEN_COPIES)
+        boolean hasCopies = metadata.isSet(StoreFlag.CHOSEN_COPIES)
                 || (current.wantedCopies() == 1
                         && metadata.read(new Query.GetWorker(WorkerCursor.POLICY))
                                         .started()
                                 > 0);
-        boolean hasCoding = hasCopies || metadata.isPaused(WorkerCursor.CHOSEN_CODING);
-        boolean hasDomain = metadata.isPaused(WorkerCursor.CHOSEN_DOMAIN);
+        boolean hasCoding = hasCopies || metadata.isSet(StoreFlag.CHOSEN_CODING);
+        boolean hasDomain = metadata.isSet(StoreFlag.CHOSEN_DOMAIN);
         return new ProtectionGoal(
                 hasCopies ? current.wantedCopies() : copies,
                 hasCoding ? CodingChoice.OFF : coding,

@@ -8,6 +8,7 @@ import flare.metadata.ClusterState;
 import flare.metadata.Command;
 import flare.metadata.Query;
 import flare.metadata.RecodeProgress;
+import flare.metadata.StoreFlag;
 import flare.metadata.WorkerCursor;
 import flare.model.NodeId;
 import flare.model.NodeState;
@@ -76,7 +77,7 @@ public final class ProtectionWorker implements Worker {
     @Override
     public Step step() {
         Optional<ClusterState> cluster = metadata.read(new Query.GetCluster());
-        if (cluster.isEmpty() || (!configured.coding().isOff() && metadata.isPaused(WorkerCursor.INITIAL_CODING))) {
+        if (cluster.isEmpty() || (!configured.coding().isOff() && metadata.isSet(StoreFlag.INITIAL_CODING))) {
             return working("setting up a new store");
         }
         ClusterSettings current = cluster.get().settings();

@@ -11,6 +11,7 @@ import flare.data.health.NodeView;
 import flare.data.health.Probe;
 import flare.metadata.Command;
 import flare.metadata.Query;
+import flare.metadata.StoreFlag;
 import flare.metadata.WorkerCursor;
 import flare.model.NodeId;
 import flare.model.NodeInfo;
@@ -56,7 +57,7 @@ class DefaultWeightTest {
     @Test
     void isTheSizeInTerabytesInANewClusterThatWillUseCoding() {
         world.blockingMetadata.submit(
-                new Command.ControlWorker(WorkerCursor.INITIAL_CODING, Command.WorkerAction.PAUSE));
+                StoreFlag.INITIAL_CODING.set());
         discover(4.0008, 4.0003, 0.5);
         discover(16);
         assertThat(weights()).containsExactly(4.0, 4.0, 0.5, 16.0);
