@@ -102,6 +102,11 @@ public final class FlareException extends RuntimeException {
         return cause;
     }
 
+    /** Returns true if the failure, once {@linkplain #unwrap unwrapped}, is an error with the given fault. */
+    public static boolean hasFault(Throwable failure, Fault fault) {
+        return unwrap(failure) instanceof FlareException error && error.fault == fault;
+    }
+
     /** Returns the message of the root cause, or its class name if it has no message. */
     public static String rootMessage(Throwable failure) {
         Throwable root = failure;

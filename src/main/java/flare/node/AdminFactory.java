@@ -117,13 +117,7 @@ final class AdminFactory {
                 settings.session().expireAfter(),
                 System::nanoTime);
         check.passWhile(opened.raft()::isReadOnly);
-        Cancellable samples = system.scheduler()
-                .scheduleWithFixedDelay(
-                        Duration.ZERO,
-                        ServingCheck.SAMPLE_INTERVAL,
-                        check::sample,
-                        system.dispatchers().lookup(DispatcherSelector.blocking()));
-        shutdown.add("serving check", samples::cancel);
+        shutdown.repeat("serving check", system, Duration.ZERO, ServingCheck.SAMPLE_INTERVAL, check::sample);
         return check;
     }
 }

@@ -50,13 +50,7 @@ final class AdminTokens {
         if (derived) {
             store();
             Duration interval = settings.node().clusterSecretReloadInterval();
-            Cancellable updates = system.scheduler()
-                    .scheduleWithFixedDelay(
-                            interval,
-                            interval,
-                            this::store,
-                            system.dispatchers().lookup(DispatcherSelector.blocking()));
-            shutdown.add("admin token", updates::cancel);
+            shutdown.repeat("admin token", system, interval, interval, this::store);
         }
     }
 

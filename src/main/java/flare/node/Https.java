@@ -26,13 +26,7 @@ final class Https {
         TlsSettings tls = settings.http().tls();
         Https https = new Https(load(tls));
         https.certificate.ifPresent(served -> {
-            Cancellable checks = system.scheduler()
-                    .scheduleWithFixedDelay(
-                            tls.reloadInterval(),
-                            tls.reloadInterval(),
-                            served::refresh,
-                            system.dispatchers().lookup(DispatcherSelector.blocking()));
-            shutdown.add("certificate", checks::cancel);
+            shutdown.repeat("certificate", system, tls.reloadInterval(), tls.reloadInterval(), served::refresh);
             metrics.gauge(
                     "flare.tls.certificate.not.after",
                     "Unix time at which the certificate of the S3 endpoint expires",

@@ -41,13 +41,7 @@ record NodesTls(Optional<NodeCertificate> certificate, Optional<NodeCertificate>
                 ? Optional.of(NodeCertificate.derived(secret::authoritySeeds, Clock.systemUTC()))
                 : load(set);
         certificate.ifPresent(used -> {
-            Cancellable checks = system.scheduler()
-                    .scheduleWithFixedDelay(
-                            set.reloadInterval(),
-                            set.reloadInterval(),
-                            used::refresh,
-                            system.dispatchers().lookup(DispatcherSelector.blocking()));
-            shutdown.add("certificate between nodes", checks::cancel);
+            shutdown.repeat("certificate between nodes", system, set.reloadInterval(), set.reloadInterval(), used::refresh);
             metrics.gauge(
                     "flare.nodes.tls.certificate.not.after",
                     "Unix time at which this process's certificate for connections between nodes expires",

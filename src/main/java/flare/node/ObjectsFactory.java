@@ -116,27 +116,9 @@ final class ObjectsFactory {
             shutdown.add("encryption key report", report::cancel);
         }
 
-        Cancellable checks = system.scheduler()
-                .scheduleWithFixedDelay(
-                        KEYS_PERIOD,
-                        KEYS_PERIOD,
-                        () -> keys.state().exceptionally(unread -> keys.known()),
-                        system.dispatchers().lookup(DispatcherSelector.blocking()));
-        shutdown.add("encryption keys", checks::cancel);
-        Cancellable reviews = system.scheduler()
-                .scheduleWithFixedDelay(
-                        Duration.ZERO,
-                        PROTECTION_PERIOD,
-                        keys::reviewProtection,
-                        system.dispatchers().lookup(DispatcherSelector.blocking()));
-        shutdown.add("encryption key shares", reviews::cancel);
-        Cancellable fileChecks = system.scheduler()
-                .scheduleWithFixedDelay(
-                        KEY_FILE_PERIOD,
-                        KEY_FILE_PERIOD,
-                        keys::checkFile,
-                        system.dispatchers().lookup(DispatcherSelector.blocking()));
-        shutdown.add("encryption key file", fileChecks::cancel);
+        shutdown.repeat("encryption keys", system, KEYS_PERIOD, KEYS_PERIOD, () -> keys.state().exceptionally(unread -> keys.known()));
+        shutdown.repeat("encryption key shares", system, Duration.ZERO, PROTECTION_PERIOD, keys::reviewProtection);
+        shutdown.repeat("encryption key file", system, KEY_FILE_PERIOD, KEY_FILE_PERIOD, keys::checkFile);
         metrics.gauge(
                 "flare.encryption.keys.memory.only",
                 "Number of encryption keys that are in memory but not in the key file, and that a restart "
@@ -161,8 +143,7 @@ final class ObjectsFactory {
         String name = staticKeys.get().name();
         keys.changeNamed(name, NamedKey.Action.CREATE).whenComplete((created, failure) -> {
             if (failure != null
-                    && !(FlareException.unwrap(failure) instanceof FlareException error
-                            && error.fault() == Fault.KMS_KEY_EXISTS)) {
+                    && !FlareException.hasFault(failure, Fault.KMS_KEY_EXISTS)) {
                 LOG.warn(
                         "Cannot create the default key '{}'. Its first use tries again: {}",
                         name,

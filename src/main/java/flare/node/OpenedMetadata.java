@@ -257,13 +257,7 @@ final class OpenedMetadata {
     private void maintainReserve() {
         SpaceReserve reserve = new SpaceReserve(metaDirectory());
         reserve.create();
-        Cancellable checks = system.scheduler()
-                .scheduleWithFixedDelay(
-                        Duration.ZERO,
-                        RESERVE_PERIOD,
-                        reserve::maintain,
-                        system.dispatchers().lookup(DispatcherSelector.blocking()));
-        shutdown.add("space reserve", checks::cancel);
+        shutdown.repeat("space reserve", system, Duration.ZERO, RESERVE_PERIOD, reserve::maintain);
     }
 
     private void logOwnName() {

@@ -60,14 +60,8 @@ final class ProtectionFactory {
                 LOG.debug("Cannot drain the former data nodes, retrying", e);
             }
         };
-        Cancellable steps = system.scheduler()
-                .scheduleWithFixedDelay(
-                        Duration.ZERO,
-                        settings.repair().interval(),
-                        step,
-                        system.dispatchers().lookup(DispatcherSelector.blocking()));
-        var unused = removed.thenRun(steps::cancel);
-        shutdown.add("former data nodes", steps::cancel);
+        Cancellable steps = shutdown.repeat("former data nodes", system, Duration.ZERO, settings.repair().interval(), step);
+var unused = removed.thenRun(steps::cancel);
     }
 
     /** Delays the start of a store that has just grown, so that it does not accept writes with one copy. */

@@ -64,8 +64,7 @@ final class RequiredFiles {
     static RequiredFilesCheck start(ActorSystem<?> system, Metrics metrics, ShutdownStack shutdown) {
         ExecutionContextExecutor blocking = system.dispatchers().lookup(DispatcherSelector.blocking());
         RequiredFilesCheck files = new RequiredFilesCheck(blocking);
-        Cancellable checks = system.scheduler().scheduleWithFixedDelay(PERIOD, PERIOD, files::check, blocking);
-        shutdown.add("required files", checks::cancel);
+        shutdown.repeat("required files", system, PERIOD, PERIOD, files::check);
         metrics.gauge(
                 "flare.required.files.problems",
                 "Number of files needed for a restart that are missing, unreadable, or changed in a way "

@@ -60,13 +60,7 @@ final class Secrets {
             file.<Runnable>map(watched -> watched::refresh)
                     .or(() -> copies.map(watched -> watched::refresh))
                     .ifPresent(refresh -> {
-                        Cancellable checks = system.scheduler()
-                                .scheduleWithFixedDelay(
-                                        interval,
-                                        interval,
-                                        refresh,
-                                        system.dispatchers().lookup(DispatcherSelector.blocking()));
-                        shutdown.add("cluster secret", checks::cancel);
+                        shutdown.repeat("cluster secret", system, interval, interval, refresh);
                         metrics.gauge(
                                 "flare.cluster.secret.stale",
                                 "1 if the cluster secret file has changed but cannot be loaded",

@@ -271,8 +271,7 @@ public final class NodesCheck implements Check {
 
     private static boolean isRejection(@Nullable Throwable failure) {
         return failure != null
-                && FlareException.unwrap(failure) instanceof FlareException error
-                && error.fault() == Fault.ACCESS_DENIED;
+                && FlareException.hasFault(failure, Fault.ACCESS_DENIED);
     }
 
     private static String reason(@Nullable Throwable failure) {

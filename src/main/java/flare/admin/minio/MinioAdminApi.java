@@ -171,22 +171,9 @@ public final class MinioAdminApi implements MinioAdminHandler {
     }
 
     private CompletionStage<byte[]> read(RequestContent content) {
-        requireWithinLimit(content.length().orElse(0L));
-        return content.bytes()
-                .runFold(
-                        ByteString.emptyByteString(),
-                        (received, piece) -> {
-                            requireWithinLimit((long) received.size() + piece.size());
-                            return received.concat(piece).compact();
-                        },
-                        materializer)
+        RequestBody.requireAtMost(content.length().orElse(0L), MAX_BODY_BYTES);
+        return content.collect(MAX_BODY_BYTES, materializer)
                 .thenApply(ByteString::toArray);
-    }
-
-    private static void requireWithinLimit(long bytes) {
-        if (bytes > MAX_BODY_BYTES) {
-            throw RequestBody.tooLarge(bytes, MAX_BODY_BYTES);
-        }
     }
 
     private static FlareException denied(String reason) {

@@ -79,8 +79,7 @@ final class ServiceAccounts {
     }
 
     private static boolean isAlreadyCreated(Throwable failure) {
-        return FlareException.unwrap(failure) instanceof FlareException error
-                && error.fault() == Fault.USER_ALREADY_EXISTS;
+        return FlareException.hasFault(failure, Fault.USER_ALREADY_EXISTS);
     }
 
     /** Fails in the same way for a missing key as for one that the caller may not see. */

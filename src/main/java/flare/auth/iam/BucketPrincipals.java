@@ -70,8 +70,7 @@ record BucketPrincipals(IdentityStore store) {
                 .thenCompose(
                         found -> found.map(info -> rewrite(info, name, holder)).orElseGet(CompletableFuture::allOf))
                 .exceptionallyCompose(failure -> attempt < MAX_ATTEMPTS
-                                && FlareException.unwrap(failure) instanceof FlareException known
-                                && known.fault() == Fault.PRECONDITION_FAILED
+                                && FlareException.hasFault(failure, Fault.PRECONDITION_FAILED)
                         ? update(bucket, name, holder, attempt + 1)
                         : CompletableFuture.failedStage(failure));
     }

@@ -37,8 +37,7 @@ record CursorStore(IdentityStore store) {
         return store.submit(new Command.SaveCursor(workerName(key), value, term))
                 .exceptionallyCompose(failure -> {
                     if (attempts > 1
-                            && FlareException.unwrap(failure) instanceof FlareException known
-                            && known.fault() == Fault.CONFLICT) {
+                            && FlareException.hasFault(failure, Fault.CONFLICT)) {
                         return CompletableFuture.allOf()
                                 .thenComposeAsync(
                                         waited -> save(key, value, attempts - 1),
@@ -51,11 +50,6 @@ record CursorStore(IdentityStore store) {
 
     /** Encodes a hash of the key in letters, because the name of a worker cannot contain digits. */
     private static String workerName(String key) {
-        StringBuilder name = new StringBuilder("revocation-");
-        UUID.nameUUIDFromBytes(key.getBytes(StandardCharsets.UTF_8))
-                .toString()
-                .chars()
-                .forEach(c -> name.append((char) (Character.isDigit(c) ? c - '0' + 'g' : c)));
-        return name.toString();
+        return WorkerCursor.nameOf("revocation-", key);
     }
 }

@@ -164,7 +164,7 @@ final class ExternalUsers {
         CanonicalId id = newId();
         ExternalLogin login = mapping.toLogin(id, false);
         return users.logInExternal(login)
-                .exceptionallyCompose(failure -> hasFault(failure, Fault.USER_ALREADY_EXISTS)
+                .exceptionallyCompose(failure -> FlareException.hasFault(failure, Fault.USER_ALREADY_EXISTS)
                         ? rejectDisabledLocalUser(login)
                                 .thenCompose(checked -> users.logInExternal(mapping.toLogin(id, true)))
                         : CompletableFuture.failedFuture(failure));
@@ -195,7 +195,7 @@ final class ExternalUsers {
 
     /** Returns true if the login has too many groups or policies for one command or for one user. */
     private static boolean isOverLimit(Throwable failure) {
-        return FlareException.unwrap(failure) instanceof OidcException || hasFault(failure, Fault.LIMIT_EXCEEDED);
+        return FlareException.unwrap(failure) instanceof OidcException || FlareException.hasFault(failure, Fault.LIMIT_EXCEEDED);
     }
 
     private static CanonicalId newId() {
@@ -209,18 +209,14 @@ final class ExternalUsers {
     }
 
     private static Throwable translate(Throwable failure, ClaimMapping mapping) {
-        if (hasFault(failure, Fault.PRECONDITION_FAILED)) {
+        if (FlareException.hasFault(failure, Fault.PRECONDITION_FAILED)) {
             return denied("Your user was removed, and the token's claim iat does not show a later time. Request a new"
                     + " token, or log in to the console");
         }
-        if (hasFault(failure, Fault.NO_SUCH_USER)) {
+        if (FlareException.hasFault(failure, Fault.NO_SUCH_USER)) {
             return denied("Your user was removed during the login");
         }
-        return hasFault(failure, Fault.ACCESS_DENIED) ? noPermissions(mapping) : failure;
-    }
-
-    private static boolean hasFault(Throwable failure, Fault fault) {
-        return FlareException.unwrap(failure) instanceof FlareException known && known.fault() == fault;
+        return FlareException.hasFault(failure, Fault.ACCESS_DENIED) ? noPermissions(mapping) : failure;
     }
 
     private static OidcException noPermissions(ClaimMapping mapping) {

@@ -1,6 +1,7 @@
 package flare.auth.sigv4;
 
 import java.nio.ByteBuffer;
+import java.util.HexFormat;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -136,7 +137,7 @@ public final class AwsChunkedParser {
 
     private void chunkLine(String text, Consumer<ChunkedEvent> sink) {
         int end = 0;
-        while (end < text.length() && isHexDigit(text.charAt(end))) {
+        while (end < text.length() && HexFormat.isHexDigit(text.charAt(end))) {
             end++;
         }
         if (end == 0 || end > MAX_SIZE_DIGITS) {
@@ -234,10 +235,6 @@ public final class AwsChunkedParser {
 
     private SignatureRejectedException error(SignatureFault fault, String message) {
         return new SignatureRejectedException(fault, message + " (at byte " + offset + " of the aws-chunked body)");
-    }
-
-    private static boolean isHexDigit(char c) {
-        return (c >= '0' && c <= '9') || (c >= 'a' && c <= 'f') || (c >= 'A' && c <= 'F');
     }
 
     private static boolean isName(String text) {

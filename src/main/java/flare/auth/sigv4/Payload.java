@@ -1,5 +1,7 @@
 package flare.auth.sigv4;
 
+import java.util.HexFormat;
+
 /** The signed value of {@code x-amz-content-sha256}. */
 public record Payload(String text) {
 
@@ -36,10 +38,6 @@ public record Payload(String text) {
     }
 
     private static boolean isHash(String text) {
-        return text.length() == Sha256.HEX_LENGTH && text.chars().allMatch(Payload::isHexDigit);
-    }
-
-    private static boolean isHexDigit(int c) {
-        return (c >= '0' && c <= '9') || (c >= 'a' && c <= 'f') || (c >= 'A' && c <= 'F');
+        return text.length() == Sha256.HEX_LENGTH && text.chars().allMatch(HexFormat::isHexDigit);
     }
 }

@@ -64,8 +64,7 @@ final class LinearizableReads {
         if (movesLeft == 0) {
             return result;
         }
-        return result.exceptionallyCompose(failure -> FlareException.unwrap(failure) instanceof FlareException error
-                        && error.fault() == Fault.UNAVAILABLE
+        return result.exceptionallyCompose(failure -> FlareException.hasFault(failure, Fault.UNAVAILABLE)
                         && !peers.choose().equals(peer)
                 ? read(query, movesLeft - 1)
                 : CompletableFuture.failedStage(failure));

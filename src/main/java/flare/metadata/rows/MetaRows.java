@@ -28,7 +28,7 @@ public final class MetaRows {
         return Instant.ofEpochMilli(position(rows).getStampMillis());
     }
 
-    private static PositionRow position(RowReader rows) {
+    public static PositionRow position(RowReader rows) {
         byte[] row = rows.get(Family.META, Keys.POSITION);
         return row == null
                 ? PositionRow.getDefaultInstance()

@@ -15,6 +15,7 @@ import flare.metadata.rows.EntryBatch;
 import flare.metadata.rows.Family;
 import flare.metadata.rows.Keys;
 import flare.metadata.rows.LookupCache;
+import flare.metadata.rows.MetaRows;
 import flare.metadata.rows.RowReader;
 import flare.metadata.rows.SnapshotReader;
 import flare.metadata.rows.Store;
@@ -81,7 +82,7 @@ public final class RocksState implements ReplicatedState {
                 FeatureLevel.check("The metadata in this directory", level);
             }
 
-            RocksState state = new RocksState(store, readPosition(rows));
+            RocksState state = new RocksState(store, MetaRows.position(rows));
             new ChangeRows(rows)
                     .forEach(
                             ChangeRows.LOGS,
@@ -287,7 +288,7 @@ public final class RocksState implements ReplicatedState {
         Path logDirectory = directory.resolveSibling(directory.getFileName() + ".notes");
         DurableFiles.ensureDirectory(logDirectory);
         try (CheckpointRows rows = CheckpointRows.open(directory, logDirectory, EnumSet.of(Family.META))) {
-            PositionRow row = readPosition(rows);
+            PositionRow row = MetaRows.position(rows);
             Position found = new Position(row.getTerm(), row.getIndex());
             if (!found.equals(expected)) {
                 throw new IOException(
@@ -298,13 +299,6 @@ public final class RocksState implements ReplicatedState {
         } finally {
             DurableFiles.deleteTree(logDirectory);
         }
-    }
-
-    private static PositionRow readPosition(RowReader rows) {
-        byte[] row = rows.get(Family.META, Keys.POSITION);
-        return row == null
-                ? PositionRow.getDefaultInstance()
-                : EntryBatch.parse(Family.META, row, PositionRow.parser());
     }
 
     @Override

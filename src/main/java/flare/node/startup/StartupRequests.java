@@ -45,8 +45,7 @@ public record StartupRequests(String action, Supplier<String> step) {
     /** Turns a failure with UNAVAILABLE into an empty result. */
     static <R> CompletionStage<Optional<R>> unlessUnavailable(CompletionStage<R> request) {
         return request.thenApply(Optional::of)
-                .exceptionallyCompose(failure -> FlareException.unwrap(failure) instanceof FlareException error
-                                && error.fault() == Fault.UNAVAILABLE
+                .exceptionallyCompose(failure -> FlareException.hasFault(failure, Fault.UNAVAILABLE)
                         ? CompletableFuture.completedStage(Optional.empty())
                         : CompletableFuture.failedStage(failure));
     }

@@ -29,7 +29,6 @@ public final class Failures {
 
     public static boolean is(Fault fault, @Nullable Throwable failure) {
         return failure != null
-                && FlareException.unwrap(failure) instanceof FlareException flare
-                && flare.fault() == fault;
+                && FlareException.hasFault(failure, fault);
     }
 }

@@ -5,6 +5,7 @@ import flare.metadata.ChangeQuery;
 import flare.metadata.Command;
 import flare.metadata.CommitLimit;
 import flare.metadata.Query;
+import flare.metadata.WorkerCursor;
 import flare.model.BucketId;
 import flare.model.BucketInfo;
 import flare.model.BucketInfo.Document;
@@ -45,6 +46,9 @@ import java.util.stream.Collectors;
 
 /** Implements {@link BucketService} with metadata commands and queries. */
 public final class MetadataBucketService implements BucketService {
+
+    /** The prefix of a worker that does not exist, and that is paused if its host name is an endpoint. */
+    private static final String ENDPOINT_FLAG = "endpoint-";
 
     private static final int MAX_ATTEMPTS = 20;
 
@@ -93,7 +97,7 @@ public final class MetadataBucketService implements BucketService {
 
     @Override
     public CompletionStage<Boolean> isEndpoint(String host) {
-        return Failures.converting(environment.metadata().read(new Query.GetWorker(endpointFlag(host))))
+        return Failures.converting(environment.metadata().read(new Query.GetWorker(WorkerCursor.nameOf(ENDPOINT_FLAG, host))))
                 .thenApply(Query.WorkerState::paused);
     }
 
@@ -101,17 +105,7 @@ public final class MetadataBucketService implements BucketService {
     public CompletionStage<?> recordEndpoint(String host) {
         return Failures.converting(environment
                 .metadata()
-                .submit(new Command.ControlWorker(endpointFlag(host), Command.WorkerAction.PAUSE)));
-    }
-
-    /** Returns the name of a worker that does not exist, whose pause flag is used. Such names consist of letters. */
-    private static String endpointFlag(String host) {
-        StringBuilder name = new StringBuilder("endpoint-");
-        UUID.nameUUIDFromBytes(host.getBytes(StandardCharsets.UTF_8))
-                .toString()
-                .chars()
-                .forEach(c -> name.append((char) (Character.isDigit(c) ? c - '0' + 'g' : c)));
-        return name.toString();
+                .submit(new Command.ControlWorker(WorkerCursor.nameOf(ENDPOINT_FLAG, host), Command.WorkerAction.PAUSE)));
     }
 
     @Override
@@ -179,8 +173,7 @@ public final class MetadataBucketService implements BucketService {
         return Failures.converting(new RuleChanges(environment.metadata()).prepare(bucket, rules))
                 .thenCompose(command -> command.map(this::done).orElseGet(CompletableFuture::allOf))
                 .exceptionallyCompose(failure -> attempt < MAX_ATTEMPTS
-                                && FlareException.unwrap(failure) instanceof FlareException known
-                                && known.fault() == Fault.CONFLICT
+                                && FlareException.hasFault(failure, Fault.CONFLICT)
                         ? setNotifications(bucket, rules, attempt + 1)
                         : CompletableFuture.failedStage(failure));
     }

@@ -125,23 +125,8 @@ public final class StsEndpoint {
     }
 
     private CompletionStage<ByteString> read(RequestBody body) {
-        requireWithinLimit(body.declaredLength().orElse(0L));
-        return RequestContent.unverified(body)
-                .bytes()
-                .runFold(
-                        ByteString.emptyByteString(),
-                        (received, piece) -> {
-                            requireWithinLimit((long) received.size() + piece.size());
-                            // A piece may be a small slice that keeps a whole network buffer in memory.
-                            return received.concat(piece).compact();
-                        },
-                        materializer);
-    }
-
-    private static void requireWithinLimit(long bytes) {
-        if (bytes > MAX_BODY_BYTES) {
-            throw RequestBody.tooLarge(bytes, MAX_BODY_BYTES);
-        }
+        RequestBody.requireAtMost(body.declaredLength().orElse(0L), MAX_BODY_BYTES);
+        return RequestContent.unverified(body).collect(MAX_BODY_BYTES, materializer);
     }
 
     private static HttpResponse errorResponse(String requestId, Throwable failure) {

@@ -55,6 +55,12 @@ public final class RequestBody {
                 .with("MaxSizeAllowed", maxBytes);
     }
 
+    public static void requireAtMost(long bytes, long maxBytes) {
+        if (bytes > maxBytes) {
+            throw tooLarge(bytes, maxBytes);
+        }
+    }
+
     /** Returns the Content-Length, if any. Throws ENTITY_TOO_LARGE if the length exceeds the size limit. */
     Optional<Long> length() {
         return declaredLength().map(this::requireWithinLimit);

@@ -9,8 +9,10 @@ import java.security.MessageDigest;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.apache.pekko.http.javadsl.model.ContentType;
+import org.apache.pekko.stream.Materializer;
 import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 
@@ -107,6 +109,15 @@ public final class RequestContent {
             return chunks.payload().bytes();
         }
         return body.bytes();
+    }
+
+    /** Collects a small payload in memory. Fails with ENTITY_TOO_LARGE as soon as it exceeds {@code maxBytes}. */
+    public CompletionStage<ByteString> collect(long maxBytes, Materializer materializer) {
+        return bytes().runFold(ByteString.emptyByteString(), (received, piece) -> {
+            RequestBody.requireAtMost((long) received.size() + piece.size(), maxBytes);
+            // A piece may be a small slice that keeps a whole network buffer in memory.
+            return received.concat(piece).compact();
+        }, materializer);
     }
 
     private static void require(Binding.Hash hash, byte[] sha256) {

@@ -97,8 +97,7 @@ class RootCredentialsFlagTest {
     }
 
     private boolean detectsMissing() {
-        boolean isSet = await(metadata.read(new Query.GetWorker(RootCredentialsFlag.NAME)))
-                .paused();
+        boolean isSet = await(metadata.read(new Query.GetWorker("root-credentials"))).paused();
         return catchThrowableOfType(
                         StartFailedException.class,
                         () -> RootCredentialsFlag.recordOrRequire(isSet, OPEN, metadata, Set.of(OWN_NODE), writes))
