@@ -35,11 +35,7 @@ public sealed interface HistoryCommand<R> extends Command.History<R> {
 
     /** Starts to return the selected keys of an existing bucket to their state at the point. */
     record StartRestore(BucketId bucket, long point, KeySelection keys, boolean deleteNewer, EncryptionRules rules)
-            implements HistoryCommand<Long> {
-        public StartRestore(BucketId bucket, long point, KeySelection keys, boolean deleteNewer) {
-            this(bucket, point, keys, deleteNewer, EncryptionRules.BUCKET);
-        }
-    }
+            implements HistoryCommand<Long> {}
 
     /**
      * Creates a bucket, and starts to fill it with the selected objects. Until the job is done, requests for the new bucket
@@ -49,11 +45,7 @@ public sealed interface HistoryCommand<R> extends Command.History<R> {
      */
     record StartFork(
             BucketId bucket, Optional<Long> point, KeySelection keys, BucketName destination, EncryptionRules rules)
-            implements HistoryCommand<Long> {
-        public StartFork(BucketId bucket, Optional<Long> point, KeySelection keys, BucketName destination) {
-            this(bucket, point, keys, destination, EncryptionRules.BUCKET);
-        }
-    }
+            implements HistoryCommand<Long> {}
 
     /** Starts to erase the records of the selected keys. All earlier points then show those keys as they are now. */
     record PurgeKeys(BucketId bucket, KeySelection keys) implements HistoryCommand<Long> {}

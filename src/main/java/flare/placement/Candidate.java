@@ -11,11 +11,7 @@ import flare.model.NodeId;
 public record Candidate(NodeId node, String zone, String disk, double weight, boolean usable, boolean stopping) {
 
     public Candidate(NodeId node, String zone, double weight, boolean usable) {
-        this(node, zone, weight, usable, false);
-    }
-
-    public Candidate(NodeId node, String zone, double weight, boolean usable, boolean stopping) {
-        this(node, zone, "", weight, usable, stopping);
+        this(node, zone, "", weight, usable, false);
     }
 
     /** A node on an unknown disk is assumed to have that disk to itself. */

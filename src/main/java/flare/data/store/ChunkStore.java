@@ -61,19 +61,11 @@ public interface ChunkStore extends AutoCloseable {
 
     CompletionStage<NodeHealth> health();
 
-    /**
-     * Returns the number of quarantined copies. It is recounted after startup and during each inventory, so it
-     * decreases when an operator removes the files.
-     */
-    long quarantinedCount();
-
     /** Returns the estimated number of free inodes, or -1 if it is unlimited or unknown. Does not block. */
     long freeInodes();
 
     /** Returns true while the pack index is being rebuilt or cannot be opened. Returns false if the disk has failed. */
     boolean isWaitingForPacks();
-
-    TrashUsage trash();
 
     /** Empties the trash immediately and returns what remains in it. */
     CompletionStage<TrashUsage> emptyTrash();

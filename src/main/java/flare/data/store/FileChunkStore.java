@@ -356,8 +356,11 @@ public final class FileChunkStore implements ChunkStore {
         var unused = space.isFull() && !trash.isFullyHeld() ? packs.compactAll() : packs.compact();
     }
 
-    @Override
-    public long quarantinedCount() {
+    /**
+     * Returns the number of quarantined copies. It is recounted after startup and during each inventory, so it
+     * decreases when an operator removes the files.
+     */
+    long quarantinedCount() {
         return files.quarantinedCount();
     }
 
@@ -374,8 +377,7 @@ public final class FileChunkStore implements ChunkStore {
         }
     }
 
-    @Override
-    public TrashUsage trash() {
+    TrashUsage trash() {
         return trash.usage();
     }
 

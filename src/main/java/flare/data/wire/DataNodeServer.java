@@ -95,11 +95,6 @@ public final class DataNodeServer {
         this.clock = clock;
     }
 
-    /** @param port the port, or 0 for any free port */
-    public CompletionStage<HttpServer> bind(String host, int port) {
-        return bind(host, port, Optional.empty());
-    }
-
     /** @param tls if present, clients must use TLS and present a node certificate */
     public CompletionStage<HttpServer> bind(String host, int port, Optional<NodeCertificate> tls) {
         return bind(system, settings, new InetSocketAddress(host, port), tls, handler());

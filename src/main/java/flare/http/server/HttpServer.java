@@ -149,19 +149,7 @@ public final class HttpServer {
     /**
      * Starts listening. The handler must read or discard each request's entity, and must reject requests that carry
      * {@link GuardHeaders#VIOLATION} or {@link GuardHeaders#OVERLOAD}.
-     *
-     * @param port the port, or 0 for any free port
      */
-    public static CompletionStage<HttpServer> bind(
-            ActorSystem<?> system,
-            String host,
-            int port,
-            Limits limits,
-            Function<HttpRequest, CompletionStage<HttpResponse>> handler) {
-        InetSocketAddress address = new InetSocketAddress(host, port);
-        return bind(system, new Listening(address, limits, configured(system), Optional.empty()), handler);
-    }
-
     public static CompletionStage<HttpServer> bind(
             ActorSystem<?> system, Listening listening, Function<HttpRequest, CompletionStage<HttpResponse>> handler) {
         return bind(system, listening, PortTimeouts.DEFAULT, handler);
@@ -201,10 +189,6 @@ public final class HttpServer {
         } catch (IOException e) {
             return CompletableFuture.failedFuture(e);
         }
-    }
-
-    static ServerSettings configured(ActorSystem<?> system) {
-        return ServerSettings.create(system.classicSystem());
     }
 
     static ServerSettings settings(ServerSettings base, Limits limits) {

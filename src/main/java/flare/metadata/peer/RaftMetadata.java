@@ -65,12 +65,7 @@ public final class RaftMetadata implements Metadata, AutoCloseable {
             Path directory,
             String bind,
             OptionalInt adminPort,
-            RaftTransport transport) {
-
-        public Options(RaftSettings raft, SessionSettings session, Path directory, String bind, OptionalInt adminPort) {
-            this(raft, session, directory, bind, adminPort, RaftTransport.plain());
-        }
-    }
+            RaftTransport transport) {}
 
     /**
      * The options for a process with {@code flare.disks}.

@@ -125,14 +125,4 @@ public record LifecycleRule(
                     "Rule " + id + " has no action, or its DaysAfterInitiation is less than 1");
         }
     }
-
-    public LifecycleRule(
-            String id,
-            boolean enabled,
-            Filter filter,
-            Optional<Expiration> expiration,
-            Optional<Noncurrent> noncurrent,
-            Optional<Integer> abortUploadsAfterDays) {
-        this(id, enabled, filter, expiration, noncurrent, abortUploadsAfterDays, false);
-    }
 }

@@ -80,21 +80,6 @@ public record Replica(
                 ChangeStamps.NONE);
     }
 
-    /** Returns the properties with which a version or delete marker of this cluster is sent to another site. */
-    public static Replica replicated(ObjectInfo version) {
-        Replica replica = replicated(version.versionId(), version.lastModified(), version.orderMillis());
-        return version.mark().deleteMarker()
-                ? replica
-                : replica.withEtag(version.etag())
-                        .withLock(version.extras().lock())
-                        .withStamps(version.tracking().stamps());
-    }
-
-    /** Identifies a deleted version whose modification time is no longer known. */
-    public static Replica removed(VersionId id) {
-        return replicated(id, Instant.EPOCH, 0);
-    }
-
     public boolean isReplicated() {
         return provenance.kind() == Provenance.Kind.REPLICATED;
     }

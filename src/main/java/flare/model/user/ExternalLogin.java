@@ -45,12 +45,6 @@ public record ExternalLogin(
         groups = Collections.unmodifiableSet(new TreeSet<>(groups));
     }
 
-    /** Creates a login whose source is unknown. */
-    public ExternalLogin(
-            UserProfile profile, ExternalIdentity identity, Set<PolicyName> policies, Set<GroupName> groups) {
-        this(profile, identity, policies, groups, Source.UNKNOWN);
-    }
-
     /** Returns true if the stored identity is from a newer token, so that this login must not change the user. */
     public boolean isSupersededBy(ExternalIdentity stored) {
         return source.mayBeOutdated() && identity.issuedMillis() < stored.issuedMillis();

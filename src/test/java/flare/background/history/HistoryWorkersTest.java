@@ -26,6 +26,7 @@ import flare.model.ObjectAttributes;
 import flare.model.ObjectKey;
 import flare.model.WriteCondition;
 import flare.model.history.BucketHistory;
+import flare.model.history.EncryptionRules;
 import flare.model.history.HistoryJob;
 import flare.model.history.KeySelection;
 import flare.model.history.RestoreTotals;
@@ -80,8 +81,8 @@ class HistoryWorkersTest {
         appendKeys(50);
         stored.execute(
                 switch (kind) {
-                    case RESTORE -> new HistoryCommand.StartRestore(bucket, point, LOGS, true);
-                    case FORK -> new HistoryCommand.StartFork(bucket, Optional.empty(), LOGS, new BucketName("fork"));
+                    case RESTORE -> new HistoryCommand.StartRestore(bucket, point, LOGS, true, EncryptionRules.BUCKET);
+                    case FORK -> new HistoryCommand.StartFork(bucket, Optional.empty(), LOGS, new BucketName("fork"), EncryptionRules.BUCKET);
                     case PURGE -> new HistoryCommand.PurgeKeys(bucket, LOGS);
                 });
         Worker worker = slowJobWorker();
@@ -98,7 +99,7 @@ class HistoryWorkersTest {
     void writesOfARestoreDoNotEnlargeItsSteps() {
         long point = history().oldest().point();
         appendKeys(200);
-        stored.execute(new HistoryCommand.StartRestore(bucket, point, LOGS, true));
+        stored.execute(new HistoryCommand.StartRestore(bucket, point, LOGS, true, EncryptionRules.BUCKET));
         Worker worker = slowJobWorker();
 
         worker.step();
@@ -297,7 +298,7 @@ class HistoryWorkersTest {
         for (int i = 1; i <= count; i++) {
             stored.execute(new Command.DeleteObject(bucket, ObjectKey.of("key" + i), WriteCondition.NONE));
         }
-        stored.execute(new HistoryCommand.StartRestore(bucket, point, KeySelection.ALL, false));
+        stored.execute(new HistoryCommand.StartRestore(bucket, point, KeySelection.ALL, false, EncryptionRules.BUCKET));
     }
 
     private long recordsAfterTrim() {

@@ -162,7 +162,7 @@ class LifecycleWorkerTest {
             Optional<Expiration> expiration,
             Optional<Noncurrent> noncurrent,
             Optional<Integer> abortDays) {
-        return new LifecycleRule("rule", true, filter, expiration, noncurrent, abortDays);
+        return new LifecycleRule("rule", true, filter, expiration, noncurrent, abortDays, false);
     }
 
     @Test
@@ -337,13 +337,7 @@ class LifecycleWorkerTest {
         versioned();
         put(KEY);
         rules(
-                new LifecycleRule(
-                        "a",
-                        true,
-                        Filter.prefix(""),
-                        Optional.of(Expiration.afterDays(1)),
-                        Optional.empty(),
-                        Optional.empty()),
+                new LifecycleRule("a", true, Filter.prefix(""), Optional.of(Expiration.afterDays(1)), Optional.empty(), Optional.empty(), false),
                 noncurrent(3, null));
         pass(2);
         assertThat(versions()).extracting(info -> info.mark().deleteMarker()).containsExactly(true, false);
@@ -675,10 +669,8 @@ class LifecycleWorkerTest {
     @Test
     void anUploadRuleOverridesTheSettingInBothDirections() {
         rules(
-                new LifecycleRule(
-                        "short", true, Filter.prefix("s"), Optional.empty(), Optional.empty(), Optional.of(1)),
-                new LifecycleRule(
-                        "long", true, Filter.prefix("l"), Optional.empty(), Optional.empty(), Optional.of(30)));
+                new LifecycleRule("short", true, Filter.prefix("s"), Optional.empty(), Optional.empty(), Optional.of(1), false),
+                new LifecycleRule("long", true, Filter.prefix("l"), Optional.empty(), Optional.empty(), Optional.of(30), false));
         UploadId quick = upload("s");
         UploadId slow = upload("l");
         UploadId other = upload("other");
@@ -882,15 +874,9 @@ class LifecycleWorkerTest {
                 case 1 -> Optional.of(new Expiration(Optional.empty(), Optional.empty(), true));
                 default -> Optional.of(Expiration.afterDays(1 + random.nextInt(5)));
             };
-            rules.add(new LifecycleRule(
-                    "r" + i,
-                    true,
-                    filter,
-                    expiration,
-                    Optional.of(new Noncurrent(
+            rules.add(new LifecycleRule("r" + i, true, filter, expiration, Optional.of(new Noncurrent(
                             Optional.of(1 + random.nextInt(5)),
-                            random.nextBoolean() ? Optional.empty() : Optional.of(1 + random.nextInt(3)))),
-                    Optional.empty()));
+                            random.nextBoolean() ? Optional.empty() : Optional.of(1 + random.nextInt(3)))), Optional.empty(), false));
         }
         return new LifecycleRules(rules);
     }

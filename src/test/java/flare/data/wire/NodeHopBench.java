@@ -72,7 +72,7 @@ public final class NodeHopBench {
         Sinkhole sinkhole = new Sinkhole();
         HttpServer server = NodePort.get(new DataNodeServer(
                         port.system, sinkhole, NodePort.SECRET, cluster -> {}, port.settings, Clock.systemUTC())
-                .bind("127.0.0.1", 0));
+                .bind("127.0.0.1", 0, Optional.empty()));
         URI url = URI.create("http://127.0.0.1:" + server.port());
         DataNode node = port.clients.at(sinkhole.uuid(), url);
         List<Case> cases = List.of(

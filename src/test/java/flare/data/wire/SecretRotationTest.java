@@ -64,7 +64,7 @@ class SecretRotationTest {
             secret = new ClusterSecretFile(file);
             server = NodePort.get(new DataNodeServer(
                             port.system, node, secret.secret(), cluster -> {}, port.settings, Clock.systemUTC())
-                    .bind("127.0.0.1", 0));
+                    .bind("127.0.0.1", 0, Optional.empty()));
             clients = new DataNodeClients(
                     port.system, port.credentials(secret.secret(), NodePort.CLUSTER), port.settings, Optional.empty());
         }

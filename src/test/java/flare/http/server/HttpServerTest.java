@@ -37,6 +37,7 @@ import org.apache.pekko.http.javadsl.model.HttpEntity;
 import org.apache.pekko.http.javadsl.model.HttpHeader;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.apache.pekko.http.javadsl.settings.ServerSettings;
 import org.apache.pekko.http.scaladsl.model.ContentType;
 import org.apache.pekko.http.scaladsl.model.EntityStreamException;
 import org.apache.pekko.http.scaladsl.model.HttpEntity.ChunkStreamPart;
@@ -87,7 +88,7 @@ final class HttpServerTest {
                         new HttpServer.Listening(
                                 new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
                                 limits,
-                                HttpServer.configured(KIT.system()),
+                                ServerSettings.create(KIT.system().classicSystem()),
                                 Optional.empty()),
                         timeouts,
                         this::respond)

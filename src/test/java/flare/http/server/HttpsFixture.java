@@ -26,6 +26,7 @@ import org.apache.pekko.http.javadsl.model.ContentTypes;
 import org.apache.pekko.http.javadsl.model.HttpEntities;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.apache.pekko.http.javadsl.settings.ServerSettings;
 import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 import org.junit.jupiter.api.AfterAll;
@@ -72,7 +73,7 @@ abstract class HttpsFixture {
                         new HttpServer.Listening(
                                 new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
                                 new HttpServer.Limits(100, LIMIT),
-                                HttpServer.configured(kit.system()),
+                                ServerSettings.create(kit.system().classicSystem()),
                                 Optional.of(certificate)),
                         new HttpServer.PortTimeouts(HEAD_LIMIT, LIMIT),
                         this::answer)

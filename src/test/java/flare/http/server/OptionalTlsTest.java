@@ -21,6 +21,7 @@ import java.util.concurrent.TimeUnit;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.apache.pekko.http.javadsl.settings.ServerSettings;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -43,7 +44,7 @@ class OptionalTlsTest {
                         new HttpServer.Listening(
                                 new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
                                 new HttpServer.Limits(100, LIMIT),
-                                HttpServer.configured(kit.system()),
+                                ServerSettings.create(kit.system().classicSystem()),
                                 Optional.of(new OptionalTls(certificate))),
                         OptionalTlsTest::echo)
                 .toCompletableFuture()

@@ -21,6 +21,7 @@ import org.apache.pekko.actor.testkit.typed.javadsl.LoggingTestKit;
 import org.apache.pekko.http.javadsl.model.ContentTypes;
 import org.apache.pekko.http.javadsl.model.HttpEntities;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.apache.pekko.http.javadsl.settings.ServerSettings;
 import org.apache.pekko.japi.Pair;
 import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
@@ -130,12 +131,7 @@ class SlowReaderTest {
     }
 
     private static HttpServer server(HttpResponse response, Duration idleTimeout) {
-        return HttpServer.bind(
-                        KIT.system(),
-                        InetAddress.getLoopbackAddress().getHostAddress(),
-                        0,
-                        new HttpServer.Limits(10, idleTimeout, LIMIT),
-                        request -> CompletableFuture.completedFuture(response))
+        return HttpServer.bind(KIT.system(), new HttpServer.Listening(new InetSocketAddress(InetAddress.getLoopbackAddress().getHostAddress(), 0), new HttpServer.Limits(10, idleTimeout, LIMIT), ServerSettings.create(KIT.system().classicSystem()), Optional.empty()), request -> CompletableFuture.completedFuture(response))
                 .toCompletableFuture()
                 .join();
     }

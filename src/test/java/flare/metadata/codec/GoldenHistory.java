@@ -69,10 +69,9 @@ final class GoldenHistory {
         put("a", 3);
         delete("b");
         put("c", 4);
-        copy(add(new HistoryCommand.StartRestore(BUCKET, point, KeySelection.ALL, true)), 10, 3);
+        copy(add(new HistoryCommand.StartRestore(BUCKET, point, KeySelection.ALL, true, EncryptionRules.BUCKET)), 10, 3);
         copy(
-                add(new HistoryCommand.StartFork(
-                        BUCKET, Optional.empty(), KeySelection.prefix("a"), new BucketName("complete"))),
+                add(new HistoryCommand.StartFork(BUCKET, Optional.empty(), KeySelection.prefix("a"), new BucketName("complete"), EncryptionRules.BUCKET)),
                 10,
                 1);
         add(new HistoryCommand.ContinueRemoval(
@@ -83,8 +82,7 @@ final class GoldenHistory {
         delete("b");
         add(new Command.DeleteBucket(BUCKET));
         copy(
-                add(new HistoryCommand.StartFork(
-                        BUCKET, Optional.of(point), KeySelection.ALL, new BucketName("running"))),
+                add(new HistoryCommand.StartFork(BUCKET, Optional.of(point), KeySelection.ALL, new BucketName("running"), EncryptionRules.BUCKET)),
                 1,
                 1);
         return new EntryCodec.Entry(GoldenEntry.STAMP_MILLIS + 1, commands);

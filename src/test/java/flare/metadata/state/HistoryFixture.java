@@ -16,6 +16,7 @@ import flare.model.ObjectAttributes;
 import flare.model.ObjectKey;
 import flare.model.WriteCondition;
 import flare.model.history.BucketHistory;
+import flare.model.history.EncryptionRules;
 import flare.model.history.HistoryJob;
 import flare.model.history.KeySelection;
 import java.time.Duration;
@@ -60,11 +61,11 @@ abstract class HistoryFixture extends VersionRulesFixture {
     }
 
     HistoryJob restore(long point) throws Exception {
-        return run(new HistoryCommand.StartRestore(BUCKET, point, KeySelection.ALL, true));
+        return run(new HistoryCommand.StartRestore(BUCKET, point, KeySelection.ALL, true, EncryptionRules.BUCKET));
     }
 
     static HistoryCommand.StartFork fork(long point, BucketName destination) {
-        return new HistoryCommand.StartFork(BUCKET, Optional.of(point), KeySelection.ALL, destination);
+        return new HistoryCommand.StartFork(BUCKET, Optional.of(point), KeySelection.ALL, destination, EncryptionRules.BUCKET);
     }
 
     HistoryJob run(HistoryCommand<Long> start) throws Exception {

@@ -17,6 +17,7 @@ import flare.model.BlobId;
 import flare.model.ChunkId;
 import flare.model.NodeId;
 import flare.model.history.BucketHistory;
+import flare.model.history.EncryptionRules;
 import flare.model.history.KeySelection;
 import flare.model.layout.ChunkRecord;
 import java.io.IOException;
@@ -89,7 +90,7 @@ class HistoryFsckTest extends HistoryFixture {
 
     @Test
     void forgetsAMissingJobSoThatAnotherCanStart() throws Exception {
-        long job = accept(new HistoryCommand.StartRestore(BUCKET, point, KeySelection.ALL, false));
+        long job = accept(new HistoryCommand.StartRestore(BUCKET, point, KeySelection.ALL, false, EncryptionRules.BUCKET));
 
         repair("the running job", batch -> batch.delete(Family.HISTORY, HistoryKeys.job(ID, job)));
 

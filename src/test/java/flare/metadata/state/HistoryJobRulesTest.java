@@ -27,6 +27,7 @@ import flare.model.VersionLock.Retention;
 import flare.model.WriteCondition;
 import flare.model.change.BucketChange;
 import flare.model.change.ChangeKind;
+import flare.model.history.EncryptionRules;
 import flare.model.history.HistoryJob;
 import flare.model.history.KeySelection;
 import flare.model.history.RestoreTotals;
@@ -151,7 +152,7 @@ class HistoryJobRulesTest extends HistoryFixture {
                 new Command.DeleteBucket(fork),
                 new Command.SetVersioning(fork, true),
                 new HistoryCommand.SetHistory(fork, KEEP, Optional.empty(), false),
-                new HistoryCommand.StartFork(fork, Optional.empty(), KeySelection.ALL, new BucketName("second")))) {
+                new HistoryCommand.StartFork(fork, Optional.empty(), KeySelection.ALL, new BucketName("second"), EncryptionRules.BUCKET))) {
             reject(Fault.BUCKET_NOT_READY, command);
         }
         List<Query<?>> reads = List.of(
@@ -179,7 +180,7 @@ class HistoryJobRulesTest extends HistoryFixture {
         pass(KEEP);
         assertThat(trim()).isZero();
 
-        reject(Fault.NO_SUCH_BUCKET, new HistoryCommand.StartRestore(BUCKET, point, KeySelection.ALL, false));
+        reject(Fault.NO_SUCH_BUCKET, new HistoryCommand.StartRestore(BUCKET, point, KeySelection.ALL, false, EncryptionRules.BUCKET));
         assertThat(run(fork(point, FORK)).totals().recovered()).isOne();
         assertThat(state.query(new Query.GetBucket(FORK)).orElseThrow().documents())
                 .isEqualTo(Map.of(DocumentKind.ENCRYPTION, DOCUMENT));
@@ -232,9 +233,9 @@ class HistoryJobRulesTest extends HistoryFixture {
     @Test
     void purgeErasesTheNameFromAllRows() throws Exception {
         long point = write("secret", 1);
-        run(new HistoryCommand.StartRestore(BUCKET, point, KeySelection.key("secret"), false));
+        run(new HistoryCommand.StartRestore(BUCKET, point, KeySelection.key("secret"), false, EncryptionRules.BUCKET));
         write("secret", 2);
-        accept(new HistoryCommand.StartRestore(BUCKET, point, KeySelection.ALL, false));
+        accept(new HistoryCommand.StartRestore(BUCKET, point, KeySelection.ALL, false, EncryptionRules.BUCKET));
         remove("secret");
         finishJob();
         assertThat(jobs().get(0).problems()).map(HistoryJob.Problem::key).containsExactly("secret");

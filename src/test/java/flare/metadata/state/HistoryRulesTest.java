@@ -210,7 +210,7 @@ class HistoryRulesTest extends HistoryFixture {
     @Test
     void fullDiskBlocksOnlyRestoresAndForks() {
         assertThat(List.<Command<?>>of(
-                        new HistoryCommand.StartRestore(BUCKET, 1, KeySelection.ALL, false),
+                        new HistoryCommand.StartRestore(BUCKET, 1, KeySelection.ALL, false, EncryptionRules.BUCKET),
                         fork(1, FORK),
                         new HistoryCommand.ContinueCopy(BUCKET, 1, 1)))
                 .allMatch(command -> CommandSpecs.of(command).is(Trait.GROWS));

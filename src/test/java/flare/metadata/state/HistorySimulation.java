@@ -14,6 +14,7 @@ import flare.model.BucketId;
 import flare.model.BucketName;
 import flare.model.Fault;
 import flare.model.FlareException;
+import flare.model.history.EncryptionRules;
 import flare.model.history.HistoryJob;
 import flare.model.history.KeySelection;
 import java.io.IOException;
@@ -147,7 +148,7 @@ final class HistorySimulation {
 
     private CheckedJob jobAt(Timeline bucket, long point) {
         HistoryCommand.StartRestore restore =
-                new HistoryCommand.StartRestore(bucket.id, point, keys(), random.nextBoolean());
+                new HistoryCommand.StartRestore(bucket.id, point, keys(), random.nextBoolean(), EncryptionRules.BUCKET);
         return switch (random.nextInt(bucket.deleted ? 5 : 14)) {
             case 0 -> new CheckedJob.Purge(oracle, bucket, new HistoryCommand.PurgeBefore(bucket.id, point));
             case 1 -> new CheckedJob.Purge(oracle, bucket, new HistoryCommand.PurgeKeys(bucket.id, keys()));
@@ -162,7 +163,7 @@ final class HistorySimulation {
         return new CheckedJob.Fork(
                 oracle,
                 bucket,
-                new HistoryCommand.StartFork(bucket.id, point, keys(), nameIsFree ? bucket.name : newName()));
+                new HistoryCommand.StartFork(bucket.id, point, keys(), nameIsFree ? bucket.name : newName(), EncryptionRules.BUCKET));
     }
 
     /** Returns a point that the history claims to cover, after checking that it rejects an older one. */
@@ -170,7 +171,7 @@ final class HistorySimulation {
         long oldest = oracle.history(bucket).orElseThrow().oldest().point();
         oracle.reject(
                 Fault.INVALID_ARGUMENT,
-                new HistoryCommand.StartFork(bucket.id, Optional.of(oldest - 1), KeySelection.ALL, newName()));
+                new HistoryCommand.StartFork(bucket.id, Optional.of(oldest - 1), KeySelection.ALL, newName(), EncryptionRules.BUCKET));
         List<Long> points = new ArrayList<>(bucket.states.tailMap(oldest).keySet());
         points.add(0, Objects.requireNonNull(oracle.times.ceilingKey(oldest)));
         long point = writes.pick(points);
@@ -246,7 +247,7 @@ final class HistorySimulation {
             CheckedRestore.checkPreview(
                     oracle,
                     bucket,
-                    new HistoryCommand.StartRestore(bucket.id, bucket.promised, KeySelection.ALL, true));
+                    new HistoryCommand.StartRestore(bucket.id, bucket.promised, KeySelection.ALL, true, EncryptionRules.BUCKET));
             if (count < limit) {
                 assertThat(state.query(new HistoryQuery.ListRecords(
                                         bucket.id, KeySelection.ALL, expired, Long.MAX_VALUE))

@@ -48,13 +48,7 @@ final class RandomLifecycle {
     }
 
     private LifecycleRules rules() {
-        return new LifecycleRules(List.of(new LifecycleRule(
-                "r" + random.nextInt(3),
-                random.nextInt(4) > 0,
-                Filter.prefix(random.nextBoolean() ? "" : "k1"),
-                Optional.of(Expiration.afterDays(1 + random.nextInt(3))),
-                Optional.of(new Noncurrent(Optional.of(1), Optional.of(1))),
-                random.nextBoolean() ? Optional.of(2) : Optional.empty())));
+        return new LifecycleRules(List.of(new LifecycleRule("r" + random.nextInt(3), random.nextInt(4) > 0, Filter.prefix(random.nextBoolean() ? "" : "k1"), Optional.of(Expiration.afterDays(1 + random.nextInt(3))), Optional.of(new Noncurrent(Optional.of(1), Optional.of(1))), random.nextBoolean() ? Optional.of(2) : Optional.empty(), false)));
     }
 
     private Command<?> expire(long term) {

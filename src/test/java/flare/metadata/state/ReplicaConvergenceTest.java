@@ -144,7 +144,7 @@ class ReplicaConvergenceTest {
                 .map(version -> version.mark().deleteMarker() ? version : site.stat(version))
                 .map(version -> List.<Object>of(
                         version.key(),
-                        Replica.replicated(version),
+                        ReplicationSite.propertiesOf(version),
                         version.mark().latest(),
                         version.size(),
                         version.extras().tags()))

@@ -19,6 +19,7 @@ import flare.model.WriteCondition;
 import flare.model.replica.Replica;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -61,7 +62,7 @@ class ReplicatedWritesTest {
             here.reject(
                     Fault.INVALID_ARGUMENT,
                     new Command.AmendReplica(
-                            BUCKET, KEY, Replica.replicated(version).withStamps(stamps), Map.of()));
+                            BUCKET, KEY, ReplicationSite.propertiesOf(version).withStamps(stamps), Map.of()));
         }
         there.pass(Duration.ofMinutes(16));
         here.reject(Fault.INVALID_ARGUMENT, here.replicaOf(there.write(2)));
@@ -88,7 +89,7 @@ class ReplicatedWritesTest {
         }
         List<ObjectInfo> before = here.versions();
         for (ObjectInfo other : there.versions()) {
-            Replica replica = Replica.replicated(other);
+            Replica replica = ReplicationSite.propertiesOf(other);
             here.reject(Fault.REPLICA_CONFLICT, here.replicaOf(other));
             here.reject(Fault.REPLICA_CONFLICT, new Command.AmendReplica(BUCKET, KEY, replica, Map.of("a", "1")));
             here.reject(Fault.REPLICA_CONFLICT, new Command.RemoveReplica(BUCKET, KEY, replica));
@@ -169,7 +170,7 @@ class ReplicatedWritesTest {
             ObjectInfo after = here.stat(before);
             assertThat(after.version()).isGreaterThan(before.version());
             assertThat(after.changed()).isEqualTo(before.changed());
-            assertThat(Replica.replicated(after)).isEqualTo(Replica.replicated(before));
+            assertThat(ReplicationSite.propertiesOf(after)).isEqualTo(ReplicationSite.propertiesOf(before));
         }
         Query.VersionsMarker byId = new Query.VersionsMarker(KEY.bytes(), Optional.of(lastListed.versionId()));
         assertThat(here.page(byId, 10).versions()).extracting(ObjectInfo::size).containsExactly(3L, 2L, 1L);
@@ -212,6 +213,6 @@ class ReplicatedWritesTest {
     }
 
     private static Command.RemoveReplica removal(ObjectInfo version) {
-        return new Command.RemoveReplica(BUCKET, KEY, Replica.removed(version.versionId()));
+        return new Command.RemoveReplica(BUCKET, KEY, Replica.replicated(version.versionId(), Instant.EPOCH, 0));
     }
 }

@@ -96,7 +96,7 @@ final class ReplicationSite extends VersionRulesFixture implements AutoCloseable
     }
 
     Command<?> replicaOf(ObjectInfo version) {
-        Replica replica = Replica.replicated(version);
+        Replica replica = propertiesOf(version);
         return version.mark().deleteMarker()
                 ? new Command.PutReplicaMarker(BUCKET, version.key(), replica)
                 : write(version.key(), version.size(), version.extras().tags(), Optional.of(replica));
@@ -111,7 +111,7 @@ final class ReplicationSite extends VersionRulesFixture implements AutoCloseable
                 commands.add(new Command.AmendReplica(
                         BUCKET,
                         version.key(),
-                        Replica.replicated(version),
+                        propertiesOf(version),
                         version.extras().tags()));
             }
         }
@@ -148,5 +148,15 @@ final class ReplicationSite extends VersionRulesFixture implements AutoCloseable
         } finally {
             stop();
         }
+    }
+
+    /** Returns the properties with which a version or delete marker of a site is sent to another one. */
+    static Replica propertiesOf(ObjectInfo version) {
+        Replica replica = Replica.replicated(version.versionId(), version.lastModified(), version.orderMillis());
+        return version.mark().deleteMarker()
+                ? replica
+                : replica.withEtag(version.etag())
+                        .withLock(version.extras().lock())
+                        .withStamps(version.tracking().stamps());
     }
 }
