@@ -9,7 +9,6 @@ import flare.metadata.CommitLimit;
 import flare.metadata.FeatureLevel;
 import flare.metadata.Query;
 import flare.metadata.StoreFlag;
-import flare.metadata.WorkerCursor;
 import flare.model.Fault;
 import flare.model.FlareException;
 import flare.model.layout.Coding;
@@ -104,13 +103,15 @@ public final class SettingsAdministration {
         }
         StoreFlag flag = flags.get(0);
         Supplier<CompletionStage<Status.Cluster>> rest = () -> choose(flags.subList(1, flags.size()), change);
-        return flag.read(reader::read).thenCompose(wasSet -> wasSet
+        return flag.read(reader::read)
+                .thenCompose(wasSet -> wasSet
                         ? rest.get()
                         : CommitLimit.submitAdmin(reader.metadata(), flag.set())
                                 .thenCompose(done -> rest.get())
-                                .exceptionallyCompose(failure -> CommitLimit.submitAdmin(reader.metadata(), flag.clear())
-                                        .handle((done, ignored) -> failure)
-                                        .thenCompose(CompletableFuture::failedStage)));
+                                .exceptionallyCompose(
+                                        failure -> CommitLimit.submitAdmin(reader.metadata(), flag.clear())
+                                                .handle((done, ignored) -> failure)
+                                                .thenCompose(CompletableFuture::failedStage)));
     }
 
     /** Commits the change and waits for it to take effect, so that the caller's next upload gets the new redundancy. */

@@ -52,17 +52,14 @@ final class BucketCommand extends CommandGroup {
         Text.table(
                 out,
                 List.of("BUCKET", "OBJECTS", "ALL VERSIONS", "OBJECT QUOTA", "TOTAL SIZE", "SIZE QUOTA"),
-                space.buckets().stream()
-                        .map(bucket -> List.of(
-                                bucket.name(),
-                                Long.toString(bucket.objects()),
-                                Long.toString(bucket.objects() + bucket.olderVersions()),
-                                bucket.maxObjects() == null
-                                        ? "-"
-                                        : bucket.maxObjects().toString(),
-                                counted ? Text.bytes(bucket.bytes() + bucket.olderBytes() + bucket.uploadBytes()) : "?",
-                                bucket.maxBytes() == null ? "-" : Text.bytes(bucket.maxBytes())))
-                        .toList());
+                space.buckets(),
+                bucket -> List.of(
+                        bucket.name(),
+                        Long.toString(bucket.objects()),
+                        Long.toString(bucket.objects() + bucket.olderVersions()),
+                        bucket.maxObjects() == null ? "-" : bucket.maxObjects().toString(),
+                        counted ? Text.bytes(bucket.bytes() + bucket.olderBytes() + bucket.uploadBytes()) : "?",
+                        bucket.maxBytes() == null ? "-" : Text.bytes(bucket.maxBytes())));
         if (space.next() != null) {
             out.println("More buckets follow. Continue with --after " + space.next());
         }

@@ -315,7 +315,8 @@ final class ClusterCommand extends CommandGroup {
             Text.table(
                     out,
                     List.of("NODE", "ROLE", "STATE", "PID", "ADDRESS", "ADMIN", "NOTE"),
-                    nodes.stream().map(ClusterCommand::row).toList());
+                    nodes,
+                    ClusterCommand::row);
             cluster.credentials().ifPresent(out::println);
             api.ifPresent(node ->
                     out.println("To use 'flare status' and other commands, run: export FLARE_ADMIN=" + node.admin()));

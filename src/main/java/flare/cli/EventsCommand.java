@@ -143,7 +143,8 @@ final class EventsCommand extends CommandGroup {
         Text.table(
                 out,
                 List.of("BUCKET", "TARGET", "STATE", "BACKLOG", "LAG", "LOST", "SKIPPED"),
-                status.subscriptions().stream().map(EventsCommand::row).toList());
+                status.subscriptions(),
+                EventsCommand::row);
         for (EventStatus.Entry entry : status.subscriptions()) {
             String subject = entry.bucket() + " to " + entry.target() + ": ";
             if (entry.replayed() != null) {

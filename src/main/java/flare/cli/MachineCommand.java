@@ -43,13 +43,12 @@ final class MachineCommand extends CommandGroup {
                 (all, out) -> Text.table(
                         out,
                         List.of("MACHINE", "USABLE DISKS", "BYTES", "VOTERS"),
-                        all.stream()
-                                .map(machine -> List.of(
-                                        machine.name(),
-                                        machine.usableDisks() + " of " + machine.disks(),
-                                        Text.bytes(machine.bytes()),
-                                        Long.toString(machine.voters())))
-                                .toList()));
+                        all,
+                        machine -> List.of(
+                                machine.name(),
+                                machine.usableDisks() + " of " + machine.disks(),
+                                Text.bytes(machine.bytes()),
+                                Long.toString(machine.voters()))));
     }
 
     @Command(

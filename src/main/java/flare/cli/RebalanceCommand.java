@@ -73,16 +73,14 @@ final class RebalanceCommand extends CommandGroup {
         Text.table(
                 out,
                 List.of("NODE", "BYTES", "SHARE", "OF SHARE"),
-                status.nodes().stream()
-                        .map(node -> List.of(
-                                Integer.toString(node.id()),
-                                Text.bytes(node.bytes()),
-                                Text.bytes(node.shareBytes()),
-                                node.shareBytes() == 0
-                                        ? "-"
-                                        : String.format(
-                                                Locale.ROOT, "%.1f %%", 100.0 * node.bytes() / node.shareBytes())))
-                        .toList());
+                status.nodes(),
+                node -> List.of(
+                        Integer.toString(node.id()),
+                        Text.bytes(node.bytes()),
+                        Text.bytes(node.shareBytes()),
+                        node.shareBytes() == 0
+                                ? "-"
+                                : String.format(Locale.ROOT, "%.1f %%", 100.0 * node.bytes() / node.shareBytes())));
     }
 
     static void await(ProgressPoller poller) {

@@ -74,30 +74,28 @@ final class SpaceCommand implements Runnable {
         Text.table(
                 out,
                 List.of("NODE", "USED", "TO BE DELETED", "TRASH", "FREE", "TOTAL"),
-                space.nodes().stream()
-                        .map(node -> List.of(
-                                Integer.toString(node.id()),
-                                Text.bytes(node.copyBytes()),
-                                Text.bytes(node.freedBytes()),
-                                bytesOrUnknown(node.trashBytes()),
-                                bytesOrUnknown(node.freeBytes()),
-                                bytesOrUnknown(node.totalBytes())))
-                        .toList());
+                space.nodes(),
+                node -> List.of(
+                        Integer.toString(node.id()),
+                        Text.bytes(node.copyBytes()),
+                        Text.bytes(node.freedBytes()),
+                        bytesOrUnknown(node.trashBytes()),
+                        bytesOrUnknown(node.freeBytes()),
+                        bytesOrUnknown(node.totalBytes())));
         out.println();
         boolean counted = space.totals().counted();
         Text.table(
                 out,
                 List.of("BUCKET", "OBJECTS", "BYTES", "NONCURRENT", "BYTES", "UPLOADS", "BYTES"),
-                space.buckets().stream()
-                        .map(bucket -> List.of(
-                                bucket.name(),
-                                Long.toString(bucket.objects()),
-                                counted ? Text.bytes(bucket.bytes()) : "?",
-                                Long.toString(bucket.olderVersions()),
-                                counted ? Text.bytes(bucket.olderBytes()) : "?",
-                                Long.toString(bucket.uploads()),
-                                counted ? Text.bytes(bucket.uploadBytes()) : "?"))
-                        .toList());
+                space.buckets(),
+                bucket -> List.of(
+                        bucket.name(),
+                        Long.toString(bucket.objects()),
+                        counted ? Text.bytes(bucket.bytes()) : "?",
+                        Long.toString(bucket.olderVersions()),
+                        counted ? Text.bytes(bucket.olderBytes()) : "?",
+                        Long.toString(bucket.uploads()),
+                        counted ? Text.bytes(bucket.uploadBytes()) : "?"));
         if (space.next() != null) {
             out.println("More buckets follow. Continue with --after " + space.next());
         }

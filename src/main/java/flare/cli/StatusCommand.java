@@ -119,18 +119,17 @@ final class StatusCommand implements Callable<Integer> {
         Text.table(
                 out,
                 List.of("WORKER", "STATE", "DONE", "LEFT", "PER SECOND", "ETA", "NOTE"),
-                workers.stream()
-                        .map(worker -> List.of(
-                                worker.name(),
-                                worker.state(),
-                                amount(worker, worker.done()),
-                                worker.left() < 0 ? "?" : amount(worker, worker.left()),
-                                rate(worker),
-                                worker.secondsLeft() == null || worker.healsNothing()
-                                        ? ""
-                                        : Text.duration(worker.secondsLeft()),
-                                worker.alarm() == null ? worker.note() : "ALARM: " + worker.alarm()))
-                        .toList());
+                workers,
+                worker -> List.of(
+                        worker.name(),
+                        worker.state(),
+                        amount(worker, worker.done()),
+                        worker.left() < 0 ? "?" : amount(worker, worker.left()),
+                        rate(worker),
+                        worker.secondsLeft() == null || worker.healsNothing()
+                                ? ""
+                                : Text.duration(worker.secondsLeft()),
+                        worker.alarm() == null ? worker.note() : "ALARM: " + worker.alarm()));
     }
 
     private static String amount(WorkerStatus worker, long amount) {

@@ -58,15 +58,14 @@ final class UploadsCommand extends CommandGroup {
         Text.table(
                 out,
                 List.of("UPLOAD", "INITIATED", "PARTS", "BYTES", "BUCKET", "KEY"),
-                list.uploads().stream()
-                        .map(upload -> List.of(
-                                upload.id(),
-                                upload.initiated(),
-                                Integer.toString(upload.parts()),
-                                Text.bytes(upload.bytes()),
-                                upload.bucket(),
-                                upload.key()))
-                        .toList());
+                list.uploads(),
+                upload -> List.of(
+                        upload.id(),
+                        upload.initiated(),
+                        Integer.toString(upload.parts()),
+                        Text.bytes(upload.bytes()),
+                        upload.bucket(),
+                        upload.key()));
         if (list.more()) {
             out.println("More uploads exist. Raise --limit, or filter with --bucket or --older-than.");
         }

@@ -9,9 +9,7 @@ import flare.node.process.ShutdownStack;
 import flare.telemetry.Metrics;
 import java.time.Clock;
 import java.util.Optional;
-import org.apache.pekko.actor.Cancellable;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.actor.typed.DispatcherSelector;
 
 /** The optional certificate of the S3 endpoint. It is loaded at startup and reloaded when its files change. */
 final class Https {

@@ -6,11 +6,9 @@ import flare.background.repair.Repair;
 import flare.background.worker.BlockingMetadata;
 import flare.config.Settings;
 import flare.data.health.NodeView;
-import flare.metadata.Command;
 import flare.metadata.Metadata;
 import flare.metadata.Query;
 import flare.metadata.StoreFlag;
-import flare.metadata.WorkerCursor;
 import flare.model.Machine;
 import flare.model.NodeState;
 import flare.model.layout.Coding;
@@ -24,7 +22,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.apache.pekko.actor.Cancellable;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -68,8 +65,9 @@ final class InitialCoding {
 
     void start(ActorSystem<?> system, SettingsAdministration administration, ShutdownStack shutdown) {
         if (notReadyReason.isPresent()) {
-            Cancellable polls = shutdown.repeat("initial coding", system, Duration.ZERO, POLL_INTERVAL, () -> poll(administration));
-var unused = ready.thenRun(polls::cancel);
+            Cancellable polls =
+                    shutdown.repeat("initial coding", system, Duration.ZERO, POLL_INTERVAL, () -> poll(administration));
+            var unused = ready.thenRun(polls::cancel);
         }
     }
 

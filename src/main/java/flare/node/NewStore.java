@@ -2,10 +2,8 @@ package flare.node;
 
 import flare.background.worker.BlockingMetadata;
 import flare.config.Settings;
-import flare.metadata.Command;
 import flare.metadata.RaftPeerView;
 import flare.metadata.StoreFlag;
-import flare.metadata.WorkerCursor;
 import flare.metadata.peer.RaftMetadata;
 import flare.model.FlareException;
 import flare.node.process.Await;
@@ -104,8 +102,7 @@ public final class NewStore {
             return coding.notReadyReason()
                     .filter(reason -> !hasSeparateDataNodes)
                     .or(() -> clearUnless(
-                            StoreFlag.NEW_STORE,
-                            () -> disks.describeMissing().or(this::describeMissingVoters)));
+                            StoreFlag.NEW_STORE, () -> disks.describeMissing().or(this::describeMissingVoters)));
         } catch (RuntimeException e) {
             // Requests fail while the leader changes, which it does whenever voters were added.
             return Optional.of(FlareException.rootMessage(e));

@@ -12,9 +12,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Clock;
 import java.util.Optional;
-import org.apache.pekko.actor.Cancellable;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -41,7 +39,8 @@ record NodesTls(Optional<NodeCertificate> certificate, Optional<NodeCertificate>
                 ? Optional.of(NodeCertificate.derived(secret::authoritySeeds, Clock.systemUTC()))
                 : load(set);
         certificate.ifPresent(used -> {
-            shutdown.repeat("certificate between nodes", system, set.reloadInterval(), set.reloadInterval(), used::refresh);
+            shutdown.repeat(
+                    "certificate between nodes", system, set.reloadInterval(), set.reloadInterval(), used::refresh);
             metrics.gauge(
                     "flare.nodes.tls.certificate.not.after",
                     "Unix time at which this process's certificate for connections between nodes expires",

@@ -116,7 +116,12 @@ final class ObjectsFactory {
             shutdown.add("encryption key report", report::cancel);
         }
 
-        shutdown.repeat("encryption keys", system, KEYS_PERIOD, KEYS_PERIOD, () -> keys.state().exceptionally(unread -> keys.known()));
+        shutdown.repeat(
+                "encryption keys",
+                system,
+                KEYS_PERIOD,
+                KEYS_PERIOD,
+                () -> keys.state().exceptionally(unread -> keys.known()));
         shutdown.repeat("encryption key shares", system, Duration.ZERO, PROTECTION_PERIOD, keys::reviewProtection);
         shutdown.repeat("encryption key file", system, KEY_FILE_PERIOD, KEY_FILE_PERIOD, keys::checkFile);
         metrics.gauge(
@@ -142,8 +147,7 @@ final class ObjectsFactory {
         }
         String name = staticKeys.get().name();
         keys.changeNamed(name, NamedKey.Action.CREATE).whenComplete((created, failure) -> {
-            if (failure != null
-                    && !FlareException.hasFault(failure, Fault.KMS_KEY_EXISTS)) {
+            if (failure != null && !FlareException.hasFault(failure, Fault.KMS_KEY_EXISTS)) {
                 LOG.warn(
                         "Cannot create the default key '{}'. Its first use tries again: {}",
                         name,

@@ -14,7 +14,6 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.apache.pekko.actor.Cancellable;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -60,8 +59,9 @@ final class ProtectionFactory {
                 LOG.debug("Cannot drain the former data nodes, retrying", e);
             }
         };
-        Cancellable steps = shutdown.repeat("former data nodes", system, Duration.ZERO, settings.repair().interval(), step);
-var unused = removed.thenRun(steps::cancel);
+        Cancellable steps = shutdown.repeat(
+                "former data nodes", system, Duration.ZERO, settings.repair().interval(), step);
+        var unused = removed.thenRun(steps::cancel);
     }
 
     /** Delays the start of a store that has just grown, so that it does not accept writes with one copy. */

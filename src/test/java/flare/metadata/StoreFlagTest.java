@@ -10,6 +10,16 @@ class StoreFlagTest {
     @Test
     void keepsTheWorkerNamesOfExistingStores() {
         assertThat(Arrays.stream(StoreFlag.values()).map(flag -> flag.set().worker()))
-                .containsExactlyInAnyOrder("initial-coding", "new-store", "chosen-copies", "chosen-coding", "chosen-domain", "minio-store", "restored-store", "restored-upgrade", "root-credentials", "root-credentials-removed");
+                .containsExactlyInAnyOrder(
+                        "initial-coding",
+                        "new-store",
+                        "chosen-copies",
+                        "chosen-coding",
+                        "chosen-domain",
+                        "minio-store",
+                        "restored-store",
+                        "restored-upgrade",
+                        "root-credentials",
+                        "root-credentials-removed");
     }
 }

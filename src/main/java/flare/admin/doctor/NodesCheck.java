@@ -270,8 +270,7 @@ public final class NodesCheck implements Check {
     }
 
     private static boolean isRejection(@Nullable Throwable failure) {
-        return failure != null
-                && FlareException.hasFault(failure, Fault.ACCESS_DENIED);
+        return failure != null && FlareException.hasFault(failure, Fault.ACCESS_DENIED);
     }
 
     private static String reason(@Nullable Throwable failure) {

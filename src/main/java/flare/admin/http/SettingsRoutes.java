@@ -6,7 +6,6 @@ import flare.admin.json.Status;
 import flare.config.PlacementSettings.Strategy;
 import flare.metadata.Command;
 import flare.metadata.StoreFlag;
-import flare.metadata.WorkerCursor;
 import flare.model.Fault;
 import flare.model.FlareException;
 import flare.model.layout.CodingChoice;

@@ -172,8 +172,7 @@ public final class MinioAdminApi implements MinioAdminHandler {
 
     private CompletionStage<byte[]> read(RequestContent content) {
         RequestBody.requireAtMost(content.length().orElse(0L), MAX_BODY_BYTES);
-        return content.collect(MAX_BODY_BYTES, materializer)
-                .thenApply(ByteString::toArray);
+        return content.collect(MAX_BODY_BYTES, materializer).thenApply(ByteString::toArray);
     }
 
     private static FlareException denied(String reason) {

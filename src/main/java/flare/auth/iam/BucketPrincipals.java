@@ -69,10 +69,10 @@ record BucketPrincipals(IdentityStore store) {
         return store.read(new Query.GetBucket(bucket))
                 .thenCompose(
                         found -> found.map(info -> rewrite(info, name, holder)).orElseGet(CompletableFuture::allOf))
-                .exceptionallyCompose(failure -> attempt < MAX_ATTEMPTS
-                                && FlareException.hasFault(failure, Fault.PRECONDITION_FAILED)
-                        ? update(bucket, name, holder, attempt + 1)
-                        : CompletableFuture.failedStage(failure));
+                .exceptionallyCompose(
+                        failure -> attempt < MAX_ATTEMPTS && FlareException.hasFault(failure, Fault.PRECONDITION_FAILED)
+                                ? update(bucket, name, holder, attempt + 1)
+                                : CompletableFuture.failedStage(failure));
     }
 
     private CompletionStage<Void> rewrite(BucketInfo bucket, UserName name, Optional<CanonicalId> holder) {

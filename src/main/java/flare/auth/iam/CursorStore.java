@@ -5,9 +5,7 @@ import flare.metadata.Query;
 import flare.metadata.WorkerCursor;
 import flare.model.Fault;
 import flare.model.FlareException;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -36,8 +34,7 @@ record CursorStore(IdentityStore store) {
         long term = store.metadata().status().term();
         return store.submit(new Command.SaveCursor(workerName(key), value, term))
                 .exceptionallyCompose(failure -> {
-                    if (attempts > 1
-                            && FlareException.hasFault(failure, Fault.CONFLICT)) {
+                    if (attempts > 1 && FlareException.hasFault(failure, Fault.CONFLICT)) {
                         return CompletableFuture.allOf()
                                 .thenComposeAsync(
                                         waited -> save(key, value, attempts - 1),

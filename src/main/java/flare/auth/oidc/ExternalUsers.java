@@ -195,7 +195,8 @@ final class ExternalUsers {
 
     /** Returns true if the login has too many groups or policies for one command or for one user. */
     private static boolean isOverLimit(Throwable failure) {
-        return FlareException.unwrap(failure) instanceof OidcException || FlareException.hasFault(failure, Fault.LIMIT_EXCEEDED);
+        return FlareException.unwrap(failure) instanceof OidcException
+                || FlareException.hasFault(failure, Fault.LIMIT_EXCEEDED);
     }
 
     private static CanonicalId newId() {

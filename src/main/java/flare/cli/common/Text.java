@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /** Formatting of command output. */
@@ -117,6 +118,11 @@ public final class Text {
             }
             out.println(text.toString().stripTrailing());
         }
+    }
+
+    /** Prints a table with one row for each item. */
+    public static <T> void table(PrintWriter out, List<String> header, List<T> items, Function<T, List<String>> row) {
+        table(out, header, items.stream().map(row).toList());
     }
 
     public static String duration(long seconds) {

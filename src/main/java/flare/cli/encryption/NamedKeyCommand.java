@@ -63,10 +63,7 @@ public final class NamedKeyCommand extends CommandGroup {
             out.println("No named keys exist. Create one with 'flare encryption key create NAME'.");
             return;
         }
-        Text.table(
-                out,
-                List.of("NAME", "STATE", "VERSIONS", "CREATED", "ROTATED"),
-                list.keys().stream().map(NamedKeyCommand::row).toList());
+        Text.table(out, List.of("NAME", "STATE", "VERSIONS", "CREATED", "ROTATED"), list.keys(), NamedKeyCommand::row);
     }
 
     private static List<String> row(NamedKeyList.Key key) {

@@ -34,7 +34,8 @@ final class HistoryText {
             Text.table(
                     out,
                     List.of("BUCKET", "ID", "KEEP", "SIZE", "LIMIT", "CHANGES", "RESTORABLE FROM", "NOTE"),
-                    shown.stream().map(HistoryText::row).toList());
+                    shown,
+                    HistoryText::row);
         }
         printDefault(list, out);
         shown.forEach(history -> printWarning(history, out));
@@ -96,7 +97,8 @@ final class HistoryText {
             Text.table(
                     out,
                     List.of("BEGAN", "LASTED", "CHANGE", "COUNT", "SIZE", "BY", "POINT BEFORE", "KEYS"),
-                    timeline.changes().stream().map(HistoryText::row).toList());
+                    timeline.changes(),
+                    HistoryText::row);
             out.println("To undo a line and everything after it: flare history restore " + history.bucket()
                     + " --point POINT --dry-run");
         }
@@ -128,9 +130,8 @@ final class HistoryText {
             Text.table(
                     out,
                     List.of("ACTION", "SIZE", "KEY"),
-                    preview.keys().stream()
-                            .map(key -> List.of(key.action(), Text.bytes(key.size()), Text.printable(key.key())))
-                            .toList());
+                    preview.keys(),
+                    key -> List.of(key.action(), Text.bytes(key.size()), Text.printable(key.key())));
         }
         long more = totals.recovered()
                 + totals.reverted()
@@ -155,20 +156,19 @@ final class HistoryText {
         Text.table(
                 out,
                 List.of("JOB", "STARTED", "KIND", "STATE", "KEYS", "RESULT"),
-                list.jobs().stream()
-                        .map(job -> List.of(
-                                Long.toString(job.id()),
-                                TimeText.local(job.started()),
-                                job.kind(),
-                                job.state(),
-                                job.kind().equals("purge")
-                                        ? "-"
-                                        : Text.printable(
-                                                job.key() != null
-                                                        ? job.key()
-                                                        : Objects.requireNonNullElse(job.prefix(), "") + "*"),
-                                summarize(job)))
-                        .toList());
+                list.jobs(),
+                job -> List.of(
+                        Long.toString(job.id()),
+                        TimeText.local(job.started()),
+                        job.kind(),
+                        job.state(),
+                        job.kind().equals("purge")
+                                ? "-"
+                                : Text.printable(
+                                        job.key() != null
+                                                ? job.key()
+                                                : Objects.requireNonNullElse(job.prefix(), "") + "*"),
+                        summarize(job)));
     }
 
     static void printResult(JobStatus job, PrintWriter out) {

@@ -22,16 +22,15 @@ final class StatusPrinter {
         Text.table(
                 out,
                 List.of("BUCKET", "DESTINATION", "STATE", "LAG", "BACKLOG", "SIZE", "FAILED"),
-                report.destinations().stream()
-                        .map(entry -> List.of(
-                                entry.bucket(),
-                                entry.target() + "/" + entry.destination(),
-                                entry.state(),
-                                Text.duration(entry.lagSeconds()),
-                                Long.toString(entry.backlogChanges() + entry.pendingVersions()),
-                                Text.bytes(entry.backlogBytes()),
-                                Long.toString(entry.failedVersions())))
-                        .toList());
+                report.destinations(),
+                entry -> List.of(
+                        entry.bucket(),
+                        entry.target() + "/" + entry.destination(),
+                        entry.state(),
+                        Text.duration(entry.lagSeconds()),
+                        Long.toString(entry.backlogChanges() + entry.pendingVersions()),
+                        Text.bytes(entry.backlogBytes()),
+                        Long.toString(entry.failedVersions())));
         for (ReplicationReport.Entry entry : report.destinations()) {
             List<String> lines = details(entry);
             entry.rules().stream()

@@ -107,14 +107,13 @@ public final class TargetCommand extends CommandGroup {
             Text.table(
                     out,
                     List.of("TARGET", "KIND", "ADDRESS", "ALLOWS", "USED BY"),
-                    list.targets().stream()
-                            .map(target -> List.of(
-                                    target.name(),
-                                    target.kind(),
-                                    target.options().getOrDefault(TargetOption.URL.key(), ""),
-                                    describeAllowed(target),
-                                    join(target.usedBy())))
-                            .toList());
+                    list.targets(),
+                    target -> List.of(
+                            target.name(),
+                            target.kind(),
+                            target.options().getOrDefault(TargetOption.URL.key(), ""),
+                            describeAllowed(target),
+                            join(target.usedBy())));
         });
     }
 

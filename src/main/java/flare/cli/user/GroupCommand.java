@@ -62,9 +62,8 @@ public final class GroupCommand extends CommandGroup {
             Text.table(
                     out,
                     List.of("GROUP", "POLICIES", "CREATED"),
-                    list.groups().stream()
-                            .map(group -> List.of(group.name(), UserText.names(group.policies(), ","), group.created()))
-                            .toList());
+                    list.groups(),
+                    group -> List.of(group.name(), UserText.names(group.policies(), ","), group.created()));
         });
     }
 

@@ -69,12 +69,11 @@ public final class PolicyCommand extends CommandGroup {
                 (list, out) -> Text.table(
                         out,
                         List.of("POLICY", "KIND", "UPDATED"),
-                        list.policies().stream()
-                                .map(policy -> List.of(
-                                        policy.name(),
-                                        policy.builtin() ? "built-in" : "named",
-                                        Objects.requireNonNullElse(policy.updated(), "-")))
-                                .toList()));
+                        list.policies(),
+                        policy -> List.of(
+                                policy.name(),
+                                policy.builtin() ? "built-in" : "named",
+                                Objects.requireNonNullElse(policy.updated(), "-"))));
     }
 
     @Command(

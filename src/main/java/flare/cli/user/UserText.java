@@ -37,20 +37,19 @@ final class UserText {
         Text.table(
                 out,
                 List.of("USER", "ENABLED", "KEYS", "POLICIES", "CREATED", "CANONICAL ID", "GROUPS"),
-                users.stream()
-                        .map(user -> List.of(
-                                user.name(),
-                                user.enabled() ? "yes" : "no",
-                                Integer.toString(user.keys().size()),
-                                names(
-                                        Stream.concat(user.policies().stream(), user.attachedPolicies().stream())
-                                                .distinct()
-                                                .toList(),
-                                        ","),
-                                user.created(),
-                                user.id(),
-                                names(user.groups(), ",")))
-                        .toList());
+                users,
+                user -> List.of(
+                        user.name(),
+                        user.enabled() ? "yes" : "no",
+                        Integer.toString(user.keys().size()),
+                        names(
+                                Stream.concat(user.policies().stream(), user.attachedPolicies().stream())
+                                        .distinct()
+                                        .toList(),
+                                ","),
+                        user.created(),
+                        user.id(),
+                        names(user.groups(), ",")));
     }
 
     static void printUser(UserStatus user, PrintWriter out) {

@@ -3,9 +3,7 @@ package flare.metadata.raft;
 import flare.config.RaftSettings;
 import flare.metadata.ChangeSignal;
 import flare.metadata.PeerIds;
-import flare.metadata.Query;
 import flare.metadata.StoreFlag;
-import flare.metadata.WorkerCursor;
 import flare.metadata.files.MetaDirectory;
 import flare.metadata.files.StoredConfiguration;
 import flare.metadata.group.GroupAdmin;
@@ -153,9 +151,8 @@ final class StateMachineHost implements StateMachineCallbacks {
         }
         if (request.getContent().equals(GroupBeacon.RESTORE_PENDING.getContent())) {
             // Only a process with flare.disks waits for its voters.
-            boolean pending = local.hasDisks()
-                    && node.live()
-                            .read(state -> StoreFlag.RESTORED_STORE.isSet(state::query));
+            boolean pending =
+                    local.hasDisks() && node.live().read(state -> StoreFlag.RESTORED_STORE.isSet(state::query));
             return CompletableFuture.completedFuture(pending ? request : Message.EMPTY);
         }
         if (PeerLocation.isRequest(request)) {

@@ -3,7 +3,6 @@ package flare.model.replica;
 import flare.model.ChangeStamps;
 import flare.model.Fault;
 import flare.model.FlareException;
-import flare.model.ObjectInfo;
 import flare.model.Provenance;
 import flare.model.VersionId;
 import flare.model.VersionLock;

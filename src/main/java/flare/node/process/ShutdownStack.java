@@ -58,7 +58,9 @@ public final class ShutdownStack implements AutoCloseable {
 
     /** Repeats a task on the blocking dispatcher until shutdown, with {@code pause} between the runs. */
     public Cancellable repeat(String name, ActorSystem<?> system, Duration firstDelay, Duration pause, Runnable task) {
-        Cancellable runs = system.scheduler().scheduleWithFixedDelay(firstDelay, pause, task, system.dispatchers().lookup(DispatcherSelector.blocking()));
+        Cancellable runs = system.scheduler()
+                .scheduleWithFixedDelay(
+                        firstDelay, pause, task, system.dispatchers().lookup(DispatcherSelector.blocking()));
         add(name, runs::cancel);
         return runs;
     }

@@ -9,7 +9,6 @@ import flare.metadata.FeatureLevel;
 import flare.metadata.Metadata;
 import flare.metadata.Query;
 import flare.metadata.StoreFlag;
-import flare.metadata.WorkerCursor;
 import flare.model.layout.CodingChoice;
 import flare.node.process.Await;
 import java.time.Duration;
@@ -139,7 +138,6 @@ public final class ClusterInitializer {
         return metadata.read(new Query.GetCluster())
                 .thenCompose(cluster -> cluster.isPresent()
                         ? flag.read(metadata::read)
-                        : metadata.submit(flag.set())
-                                .thenApply(done -> true));
+                        : metadata.submit(flag.set()).thenApply(done -> true));
     }
 }

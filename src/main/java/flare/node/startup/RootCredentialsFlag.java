@@ -2,14 +2,11 @@ package flare.node.startup;
 
 import flare.StartFailedException;
 import flare.config.Settings;
-import flare.metadata.Command;
 import flare.metadata.Metadata;
-import flare.metadata.Query;
 import flare.metadata.StartupWrites;
 import flare.metadata.StoreFlag;
 import java.util.Set;
 import java.util.UUID;
-import java.util.concurrent.CompletionStage;
 
 /** Remembers that a store has run with root credentials, so that a start without them is refused. */
 public final class RootCredentialsFlag {
@@ -26,7 +23,9 @@ public final class RootCredentialsFlag {
             boolean isSet, Settings settings, Metadata metadata, Set<UUID> ownNodes, StartupWrites writes) {
         if (settings.s3().hasCredentials()) {
             if (!isSet) {
-                writes.submit("record that this store has root credentials", () -> metadata.submit(StoreFlag.ROOT_CREDENTIALS.set()));
+                writes.submit(
+                        "record that this store has root credentials",
+                        () -> metadata.submit(StoreFlag.ROOT_CREDENTIALS.set()));
             }
             return;
         }
@@ -44,11 +43,11 @@ public final class RootCredentialsFlag {
     public static void remove(Metadata metadata, StartupWrites writes) {
         writes.submit(
                 "record that this store has no root credentials",
-                () -> metadata.submit(StoreFlag.ROOT_CREDENTIALS_REMOVED.set()).thenCompose(done -> metadata.submit(StoreFlag.ROOT_CREDENTIALS.clear())));
+                () -> metadata.submit(StoreFlag.ROOT_CREDENTIALS_REMOVED.set())
+                        .thenCompose(done -> metadata.submit(StoreFlag.ROOT_CREDENTIALS.clear())));
     }
 
     private static boolean wereRemoved(Metadata metadata) {
-        return StartupRequests.READS
-                .retry(() -> StoreFlag.ROOT_CREDENTIALS_REMOVED.read(metadata::read));
+        return StartupRequests.READS.retry(() -> StoreFlag.ROOT_CREDENTIALS_REMOVED.read(metadata::read));
     }
 }

@@ -28,7 +28,6 @@ public final class Failures {
     }
 
     public static boolean is(Fault fault, @Nullable Throwable failure) {
-        return failure != null
-                && FlareException.hasFault(failure, fault);
+        return failure != null && FlareException.hasFault(failure, fault);
     }
 }

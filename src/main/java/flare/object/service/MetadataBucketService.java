@@ -33,12 +33,10 @@ import flare.object.common.ObjectEnvironment;
 import flare.object.rules.NotificationRules;
 import flare.object.rules.ReplicationRules;
 import flare.object.rules.SharedDestinations;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
@@ -97,7 +95,8 @@ public final class MetadataBucketService implements BucketService {
 
     @Override
     public CompletionStage<Boolean> isEndpoint(String host) {
-        return Failures.converting(environment.metadata().read(new Query.GetWorker(WorkerCursor.nameOf(ENDPOINT_FLAG, host))))
+        return Failures.converting(
+                        environment.metadata().read(new Query.GetWorker(WorkerCursor.nameOf(ENDPOINT_FLAG, host))))
                 .thenApply(Query.WorkerState::paused);
     }
 
@@ -105,7 +104,8 @@ public final class MetadataBucketService implements BucketService {
     public CompletionStage<?> recordEndpoint(String host) {
         return Failures.converting(environment
                 .metadata()
-                .submit(new Command.ControlWorker(WorkerCursor.nameOf(ENDPOINT_FLAG, host), Command.WorkerAction.PAUSE)));
+                .submit(new Command.ControlWorker(
+                        WorkerCursor.nameOf(ENDPOINT_FLAG, host), Command.WorkerAction.PAUSE)));
     }
 
     @Override
@@ -172,10 +172,10 @@ public final class MetadataBucketService implements BucketService {
     private CompletionStage<Void> setNotifications(BucketId bucket, NotificationRules rules, int attempt) {
         return Failures.converting(new RuleChanges(environment.metadata()).prepare(bucket, rules))
                 .thenCompose(command -> command.map(this::done).orElseGet(CompletableFuture::allOf))
-                .exceptionallyCompose(failure -> attempt < MAX_ATTEMPTS
-                                && FlareException.hasFault(failure, Fault.CONFLICT)
-                        ? setNotifications(bucket, rules, attempt + 1)
-                        : CompletableFuture.failedStage(failure));
+                .exceptionallyCompose(
+                        failure -> attempt < MAX_ATTEMPTS && FlareException.hasFault(failure, Fault.CONFLICT)
+                                ? setNotifications(bucket, rules, attempt + 1)
+                                : CompletableFuture.failedStage(failure));
     }
 
     @Override

@@ -113,11 +113,14 @@ public final class RequestContent {
 
     /** Collects a small payload in memory. Fails with ENTITY_TOO_LARGE as soon as it exceeds {@code maxBytes}. */
     public CompletionStage<ByteString> collect(long maxBytes, Materializer materializer) {
-        return bytes().runFold(ByteString.emptyByteString(), (received, piece) -> {
-            RequestBody.requireAtMost((long) received.size() + piece.size(), maxBytes);
-            // A piece may be a small slice that keeps a whole network buffer in memory.
-            return received.concat(piece).compact();
-        }, materializer);
+        return bytes().runFold(
+                        ByteString.emptyByteString(),
+                        (received, piece) -> {
+                            RequestBody.requireAtMost((long) received.size() + piece.size(), maxBytes);
+                            // A piece may be a small slice that keeps a whole network buffer in memory.
+                            return received.concat(piece).compact();
+                        },
+                        materializer);
     }
 
     private static void require(Binding.Hash hash, byte[] sha256) {

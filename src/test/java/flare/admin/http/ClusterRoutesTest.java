@@ -6,7 +6,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import flare.admin.json.NodeHealth;
 import flare.metadata.Command;
 import flare.metadata.StoreFlag;
-import flare.metadata.WorkerCursor;
 import flare.model.NodeId;
 import java.util.List;
 import java.util.Optional;

@@ -82,7 +82,9 @@ class HistoryWorkersTest {
         stored.execute(
                 switch (kind) {
                     case RESTORE -> new HistoryCommand.StartRestore(bucket, point, LOGS, true, EncryptionRules.BUCKET);
-                    case FORK -> new HistoryCommand.StartFork(bucket, Optional.empty(), LOGS, new BucketName("fork"), EncryptionRules.BUCKET);
+                    case FORK ->
+                        new HistoryCommand.StartFork(
+                                bucket, Optional.empty(), LOGS, new BucketName("fork"), EncryptionRules.BUCKET);
                     case PURGE -> new HistoryCommand.PurgeKeys(bucket, LOGS);
                 });
         Worker worker = slowJobWorker();

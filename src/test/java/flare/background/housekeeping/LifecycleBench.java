@@ -42,7 +42,14 @@ public final class LifecycleBench {
 
     private final StoredMetadata metadata;
     private final List<BucketId> buckets = new ArrayList<>();
-    private final LifecycleRules rules = new LifecycleRules(List.of(new LifecycleRule("old", true, Filter.prefix(""), Optional.of(Expiration.afterDays(DAYS + 1)), Optional.empty(), Optional.empty(), false)));
+    private final LifecycleRules rules = new LifecycleRules(List.of(new LifecycleRule(
+            "old",
+            true,
+            Filter.prefix(""),
+            Optional.of(Expiration.afterDays(DAYS + 1)),
+            Optional.empty(),
+            Optional.empty(),
+            false)));
 
     private LifecycleBench(StoredMetadata metadata) {
         this.metadata = metadata;

@@ -337,7 +337,14 @@ class LifecycleWorkerTest {
         versioned();
         put(KEY);
         rules(
-                new LifecycleRule("a", true, Filter.prefix(""), Optional.of(Expiration.afterDays(1)), Optional.empty(), Optional.empty(), false),
+                new LifecycleRule(
+                        "a",
+                        true,
+                        Filter.prefix(""),
+                        Optional.of(Expiration.afterDays(1)),
+                        Optional.empty(),
+                        Optional.empty(),
+                        false),
                 noncurrent(3, null));
         pass(2);
         assertThat(versions()).extracting(info -> info.mark().deleteMarker()).containsExactly(true, false);
@@ -669,8 +676,10 @@ class LifecycleWorkerTest {
     @Test
     void anUploadRuleOverridesTheSettingInBothDirections() {
         rules(
-                new LifecycleRule("short", true, Filter.prefix("s"), Optional.empty(), Optional.empty(), Optional.of(1), false),
-                new LifecycleRule("long", true, Filter.prefix("l"), Optional.empty(), Optional.empty(), Optional.of(30), false));
+                new LifecycleRule(
+                        "short", true, Filter.prefix("s"), Optional.empty(), Optional.empty(), Optional.of(1), false),
+                new LifecycleRule(
+                        "long", true, Filter.prefix("l"), Optional.empty(), Optional.empty(), Optional.of(30), false));
         UploadId quick = upload("s");
         UploadId slow = upload("l");
         UploadId other = upload("other");
@@ -874,9 +883,16 @@ class LifecycleWorkerTest {
                 case 1 -> Optional.of(new Expiration(Optional.empty(), Optional.empty(), true));
                 default -> Optional.of(Expiration.afterDays(1 + random.nextInt(5)));
             };
-            rules.add(new LifecycleRule("r" + i, true, filter, expiration, Optional.of(new Noncurrent(
+            rules.add(new LifecycleRule(
+                    "r" + i,
+                    true,
+                    filter,
+                    expiration,
+                    Optional.of(new Noncurrent(
                             Optional.of(1 + random.nextInt(5)),
-                            random.nextBoolean() ? Optional.empty() : Optional.of(1 + random.nextInt(3)))), Optional.empty(), false));
+                            random.nextBoolean() ? Optional.empty() : Optional.of(1 + random.nextInt(3)))),
+                    Optional.empty(),
+                    false));
         }
         return new LifecycleRules(rules);
     }

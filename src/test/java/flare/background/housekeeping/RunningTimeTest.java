@@ -194,7 +194,8 @@ class RunningTimeTest {
     }
 
     private void setRule(Expiration expiration) {
-        var rule = new LifecycleRule("rule", true, Filter.prefix(""), Optional.of(expiration), Optional.empty(), Optional.empty(), false);
+        var rule = new LifecycleRule(
+                "rule", true, Filter.prefix(""), Optional.of(expiration), Optional.empty(), Optional.empty(), false);
         metadata.execute(new Command.SetLifecycle(logs, Optional.of(new LifecycleRules(List.of(rule)))));
     }
 

@@ -54,7 +54,8 @@ final class NodePort implements AutoCloseable {
     }
 
     private HttpServer bind(int port, Clock clock) {
-        return get(new DataNodeServer(system, fake, SECRET, this::adopt, settings, clock).bind("127.0.0.1", port, Optional.empty()));
+        return get(new DataNodeServer(system, fake, SECRET, this::adopt, settings, clock)
+                .bind("127.0.0.1", port, Optional.empty()));
     }
 
     /** Restarts the server with the given clock for token expiry. */

@@ -131,7 +131,15 @@ class SlowReaderTest {
     }
 
     private static HttpServer server(HttpResponse response, Duration idleTimeout) {
-        return HttpServer.bind(KIT.system(), new HttpServer.Listening(new InetSocketAddress(InetAddress.getLoopbackAddress().getHostAddress(), 0), new HttpServer.Limits(10, idleTimeout, LIMIT), ServerSettings.create(KIT.system().classicSystem()), Optional.empty()), request -> CompletableFuture.completedFuture(response))
+        return HttpServer.bind(
+                        KIT.system(),
+                        new HttpServer.Listening(
+                                new InetSocketAddress(
+                                        InetAddress.getLoopbackAddress().getHostAddress(), 0),
+                                new HttpServer.Limits(10, idleTimeout, LIMIT),
+                                ServerSettings.create(KIT.system().classicSystem()),
+                                Optional.empty()),
+                        request -> CompletableFuture.completedFuture(response))
                 .toCompletableFuture()
                 .join();
     }

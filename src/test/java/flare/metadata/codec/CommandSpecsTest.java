@@ -44,12 +44,19 @@ class CommandSpecsTest {
     @Test
     void aLifecycleRuleThatKeepsMoreVersionsThanS3AllowsNeedsLevel13() {
         assertThat(Stream.of(100, 101).map(kept -> {
-                    LifecycleRule rule = new LifecycleRule("a", false, new LifecycleRule.Filter(
+                    LifecycleRule rule = new LifecycleRule(
+                            "a",
+                            false,
+                            new LifecycleRule.Filter(
                                     LifecycleRule.Form.SINGLE,
                                     Optional.empty(),
                                     Map.of(),
                                     Optional.empty(),
-                                    Optional.empty()), Optional.empty(), Optional.of(new LifecycleRule.Noncurrent(Optional.empty(), Optional.of(kept))), Optional.empty(), false);
+                                    Optional.empty()),
+                            Optional.empty(),
+                            Optional.of(new LifecycleRule.Noncurrent(Optional.empty(), Optional.of(kept))),
+                            Optional.empty(),
+                            false);
                     Command<?> set = new Command.SetLifecycle(
                             new BucketId(1),
                             Optional.of(new LifecycleRules(List.of(rule), LifecycleRules.DEFAULT_MINIMUM_SIZE)));

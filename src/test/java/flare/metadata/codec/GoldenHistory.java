@@ -69,9 +69,17 @@ final class GoldenHistory {
         put("a", 3);
         delete("b");
         put("c", 4);
-        copy(add(new HistoryCommand.StartRestore(BUCKET, point, KeySelection.ALL, true, EncryptionRules.BUCKET)), 10, 3);
         copy(
-                add(new HistoryCommand.StartFork(BUCKET, Optional.empty(), KeySelection.prefix("a"), new BucketName("complete"), EncryptionRules.BUCKET)),
+                add(new HistoryCommand.StartRestore(BUCKET, point, KeySelection.ALL, true, EncryptionRules.BUCKET)),
+                10,
+                3);
+        copy(
+                add(new HistoryCommand.StartFork(
+                        BUCKET,
+                        Optional.empty(),
+                        KeySelection.prefix("a"),
+                        new BucketName("complete"),
+                        EncryptionRules.BUCKET)),
                 10,
                 1);
         add(new HistoryCommand.ContinueRemoval(
@@ -82,7 +90,12 @@ final class GoldenHistory {
         delete("b");
         add(new Command.DeleteBucket(BUCKET));
         copy(
-                add(new HistoryCommand.StartFork(BUCKET, Optional.of(point), KeySelection.ALL, new BucketName("running"), EncryptionRules.BUCKET)),
+                add(new HistoryCommand.StartFork(
+                        BUCKET,
+                        Optional.of(point),
+                        KeySelection.ALL,
+                        new BucketName("running"),
+                        EncryptionRules.BUCKET)),
                 1,
                 1);
         return new EntryCodec.Entry(GoldenEntry.STAMP_MILLIS + 1, commands);

@@ -41,7 +41,12 @@ final class GoldenIdentity {
                 Optional.of(Instant.parse("2030-01-01T00:00:00Z")),
                 Optional.of(document("limit")));
         TrustRule rule = new TrustRule("k8s", Map.of("sub", "system:serviceaccount:db:*", "aud", "flare"));
-        ExternalLogin login = new ExternalLogin(new UserProfile(EXTERNAL, new UserName("anna@corp"), Optional.of("Anna"), Optional.empty()), new ExternalIdentity("corp", "subject/1", Map.of("email", "anna@example.com")), Set.of(KEPT, REMOVED), Set.of(OPS), ExternalLogin.Source.UNKNOWN);
+        ExternalLogin login = new ExternalLogin(
+                new UserProfile(EXTERNAL, new UserName("anna@corp"), Optional.of("Anna"), Optional.empty()),
+                new ExternalIdentity("corp", "subject/1", Map.of("email", "anna@example.com")),
+                Set.of(KEPT, REMOVED),
+                Set.of(OPS),
+                ExternalLogin.Source.UNKNOWN);
         List<Command<?>> commands = List.of(
                 new IdentityCommand.PutPolicy(KEPT, document("kept")),
                 new IdentityCommand.PutPolicy(REMOVED, document("removed")),

@@ -82,15 +82,36 @@ final class GoldenLifecycle {
                 Optional.of(500L));
         return new LifecycleRules(
                 List.of(
-                        new LifecycleRule("days", true, all, Optional.of(Expiration.afterDays(30)), Optional.of(new Noncurrent(Optional.of(3), Optional.of(2))), Optional.empty(), false),
-                        new LifecycleRule("date", false, Filter.prefix(""), Optional.of(new Expiration(
-                                        Optional.empty(), Optional.of(Instant.ofEpochSecond(86_400)), false)), Optional.empty(), Optional.of(7), false),
-                        new LifecycleRule("markers", true, new Filter(
+                        new LifecycleRule(
+                                "days",
+                                true,
+                                all,
+                                Optional.of(Expiration.afterDays(30)),
+                                Optional.of(new Noncurrent(Optional.of(3), Optional.of(2))),
+                                Optional.empty(),
+                                false),
+                        new LifecycleRule(
+                                "date",
+                                false,
+                                Filter.prefix(""),
+                                Optional.of(new Expiration(
+                                        Optional.empty(), Optional.of(Instant.ofEpochSecond(86_400)), false)),
+                                Optional.empty(),
+                                Optional.of(7),
+                                false),
+                        new LifecycleRule(
+                                "markers",
+                                true,
+                                new Filter(
                                         Form.BARE_PREFIX,
                                         Optional.of("x"),
                                         Map.of(),
                                         Optional.empty(),
-                                        Optional.empty()), Optional.of(new Expiration(Optional.empty(), Optional.empty(), true)), Optional.empty(), Optional.empty(), false)),
+                                        Optional.empty()),
+                                Optional.of(new Expiration(Optional.empty(), Optional.empty(), true)),
+                                Optional.empty(),
+                                Optional.empty(),
+                                false)),
                 "varies_by_storage_class");
     }
 }

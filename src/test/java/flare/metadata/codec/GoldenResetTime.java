@@ -59,7 +59,14 @@ final class GoldenResetTime {
 
     static EntryCodec.Entry entry() {
         long clockMillis = GoldenEntry.STAMP_MILLIS - Duration.ofDays(1).toMillis();
-        LifecycleRule rule = new LifecycleRule("rule", true, LifecycleRule.Filter.prefix(""), Optional.empty(), Optional.empty(), Optional.of(7), false);
+        LifecycleRule rule = new LifecycleRule(
+                "rule",
+                true,
+                LifecycleRule.Filter.prefix(""),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.of(7),
+                false);
         List<Command<?>> commands = List.of(
                 new Command.CreateBucket(new BucketName("before")),
                 new Command.SetLifecycle(new BucketId(2), Optional.of(new LifecycleRules(List.of(rule)))),

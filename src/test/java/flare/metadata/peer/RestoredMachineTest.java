@@ -5,9 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import flare.cli.FlareCommand;
-import flare.metadata.Command;
 import flare.metadata.StoreFlag;
-import flare.metadata.WorkerCursor;
 import flare.testing.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -70,8 +68,7 @@ class RestoredMachineTest {
 
         await().during(Duration.ofSeconds(2)).atMost(DiskProcess.LIMIT).until(old.failures::isEmpty);
 
-        DiskProcess.get(restored.metadata()
-                .submit(StoreFlag.RESTORED_STORE.clear()));
+        DiskProcess.get(restored.metadata().submit(StoreFlag.RESTORED_STORE.clear()));
         awaitFailureAndStopBoth();
         assertThatThrownBy(old::open).hasMessageContaining(OUTDATED);
 

@@ -51,7 +51,14 @@ class DeletedRowsTest {
     /** Allows for tombstones in the memtable, and for files that have too few tombstones to trigger a compaction. */
     private static final long BOUND = 2 * Store.MAX_DELETES_IN_MEMORY;
 
-    private static final LifecycleRules RULES = new LifecycleRules(List.of(new LifecycleRule("all", true, LifecycleRule.Filter.prefix(""), Optional.of(LifecycleRule.Expiration.afterDays(1)), Optional.empty(), Optional.empty(), false)));
+    private static final LifecycleRules RULES = new LifecycleRules(List.of(new LifecycleRule(
+            "all",
+            true,
+            LifecycleRule.Filter.prefix(""),
+            Optional.of(LifecycleRule.Expiration.afterDays(1)),
+            Optional.empty(),
+            Optional.empty(),
+            false)));
 
     @TempDir
     Path directory;

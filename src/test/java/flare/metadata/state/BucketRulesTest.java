@@ -135,7 +135,8 @@ class BucketRulesTest extends HistoryFixture {
         for (String key : List.of("a", "b", "c")) {
             write(key, 2);
         }
-        long job = accept(new HistoryCommand.StartRestore(BUCKET, point, KeySelection.ALL, false, EncryptionRules.BUCKET));
+        long job =
+                accept(new HistoryCommand.StartRestore(BUCKET, point, KeySelection.ALL, false, EncryptionRules.BUCKET));
         byte[] checked =
                 state.query(new HistoryQuery.PreviewStep(BUCKET, 2)).next().orElseThrow();
 

@@ -65,7 +65,8 @@ abstract class HistoryFixture extends VersionRulesFixture {
     }
 
     static HistoryCommand.StartFork fork(long point, BucketName destination) {
-        return new HistoryCommand.StartFork(BUCKET, Optional.of(point), KeySelection.ALL, destination, EncryptionRules.BUCKET);
+        return new HistoryCommand.StartFork(
+                BUCKET, Optional.of(point), KeySelection.ALL, destination, EncryptionRules.BUCKET);
     }
 
     HistoryJob run(HistoryCommand<Long> start) throws Exception {

@@ -90,7 +90,8 @@ class HistoryFsckTest extends HistoryFixture {
 
     @Test
     void forgetsAMissingJobSoThatAnotherCanStart() throws Exception {
-        long job = accept(new HistoryCommand.StartRestore(BUCKET, point, KeySelection.ALL, false, EncryptionRules.BUCKET));
+        long job =
+                accept(new HistoryCommand.StartRestore(BUCKET, point, KeySelection.ALL, false, EncryptionRules.BUCKET));
 
         repair("the running job", batch -> batch.delete(Family.HISTORY, HistoryKeys.job(ID, job)));
 

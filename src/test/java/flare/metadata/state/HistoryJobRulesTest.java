@@ -152,7 +152,8 @@ class HistoryJobRulesTest extends HistoryFixture {
                 new Command.DeleteBucket(fork),
                 new Command.SetVersioning(fork, true),
                 new HistoryCommand.SetHistory(fork, KEEP, Optional.empty(), false),
-                new HistoryCommand.StartFork(fork, Optional.empty(), KeySelection.ALL, new BucketName("second"), EncryptionRules.BUCKET))) {
+                new HistoryCommand.StartFork(
+                        fork, Optional.empty(), KeySelection.ALL, new BucketName("second"), EncryptionRules.BUCKET))) {
             reject(Fault.BUCKET_NOT_READY, command);
         }
         List<Query<?>> reads = List.of(
@@ -180,7 +181,9 @@ class HistoryJobRulesTest extends HistoryFixture {
         pass(KEEP);
         assertThat(trim()).isZero();
 
-        reject(Fault.NO_SUCH_BUCKET, new HistoryCommand.StartRestore(BUCKET, point, KeySelection.ALL, false, EncryptionRules.BUCKET));
+        reject(
+                Fault.NO_SUCH_BUCKET,
+                new HistoryCommand.StartRestore(BUCKET, point, KeySelection.ALL, false, EncryptionRules.BUCKET));
         assertThat(run(fork(point, FORK)).totals().recovered()).isOne();
         assertThat(state.query(new Query.GetBucket(FORK)).orElseThrow().documents())
                 .isEqualTo(Map.of(DocumentKind.ENCRYPTION, DOCUMENT));

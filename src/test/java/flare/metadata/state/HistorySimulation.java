@@ -163,7 +163,8 @@ final class HistorySimulation {
         return new CheckedJob.Fork(
                 oracle,
                 bucket,
-                new HistoryCommand.StartFork(bucket.id, point, keys(), nameIsFree ? bucket.name : newName(), EncryptionRules.BUCKET));
+                new HistoryCommand.StartFork(
+                        bucket.id, point, keys(), nameIsFree ? bucket.name : newName(), EncryptionRules.BUCKET));
     }
 
     /** Returns a point that the history claims to cover, after checking that it rejects an older one. */
@@ -171,7 +172,8 @@ final class HistorySimulation {
         long oldest = oracle.history(bucket).orElseThrow().oldest().point();
         oracle.reject(
                 Fault.INVALID_ARGUMENT,
-                new HistoryCommand.StartFork(bucket.id, Optional.of(oldest - 1), KeySelection.ALL, newName(), EncryptionRules.BUCKET));
+                new HistoryCommand.StartFork(
+                        bucket.id, Optional.of(oldest - 1), KeySelection.ALL, newName(), EncryptionRules.BUCKET));
         List<Long> points = new ArrayList<>(bucket.states.tailMap(oldest).keySet());
         points.add(0, Objects.requireNonNull(oracle.times.ceilingKey(oldest)));
         long point = writes.pick(points);
@@ -247,7 +249,8 @@ final class HistorySimulation {
             CheckedRestore.checkPreview(
                     oracle,
                     bucket,
-                    new HistoryCommand.StartRestore(bucket.id, bucket.promised, KeySelection.ALL, true, EncryptionRules.BUCKET));
+                    new HistoryCommand.StartRestore(
+                            bucket.id, bucket.promised, KeySelection.ALL, true, EncryptionRules.BUCKET));
             if (count < limit) {
                 assertThat(state.query(new HistoryQuery.ListRecords(
                                         bucket.id, KeySelection.ALL, expired, Long.MAX_VALUE))

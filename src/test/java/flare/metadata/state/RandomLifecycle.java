@@ -48,7 +48,14 @@ final class RandomLifecycle {
     }
 
     private LifecycleRules rules() {
-        return new LifecycleRules(List.of(new LifecycleRule("r" + random.nextInt(3), random.nextInt(4) > 0, Filter.prefix(random.nextBoolean() ? "" : "k1"), Optional.of(Expiration.afterDays(1 + random.nextInt(3))), Optional.of(new Noncurrent(Optional.of(1), Optional.of(1))), random.nextBoolean() ? Optional.of(2) : Optional.empty(), false)));
+        return new LifecycleRules(List.of(new LifecycleRule(
+                "r" + random.nextInt(3),
+                random.nextInt(4) > 0,
+                Filter.prefix(random.nextBoolean() ? "" : "k1"),
+                Optional.of(Expiration.afterDays(1 + random.nextInt(3))),
+                Optional.of(new Noncurrent(Optional.of(1), Optional.of(1))),
+                random.nextBoolean() ? Optional.of(2) : Optional.empty(),
+                false)));
     }
 
     private Command<?> expire(long term) {

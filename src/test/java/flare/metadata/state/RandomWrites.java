@@ -54,7 +54,14 @@ final class RandomWrites {
     /** Several keys are prefixes of others, and the last two differ in their UTF-8 and UTF-16 order. */
     static final List<String> KEYS = List.of("a", "a\1", "a/", "a/b", "ab", "\uff5e", "\ud83d\ude00");
 
-    private static final LifecycleRules RULES = new LifecycleRules(List.of(new LifecycleRule("all", true, LifecycleRule.Filter.prefix(""), Optional.of(LifecycleRule.Expiration.afterDays(1)), Optional.empty(), Optional.empty(), false)));
+    private static final LifecycleRules RULES = new LifecycleRules(List.of(new LifecycleRule(
+            "all",
+            true,
+            LifecycleRule.Filter.prefix(""),
+            Optional.of(LifecycleRule.Expiration.afterDays(1)),
+            Optional.empty(),
+            Optional.empty(),
+            false)));
 
     private final Random random;
     private final SteppedState state;

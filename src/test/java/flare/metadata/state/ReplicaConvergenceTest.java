@@ -13,7 +13,6 @@ import flare.model.VersionLock.Retention;
 import flare.model.WriteCondition;
 import flare.model.lifecycle.LifecycleRule;
 import flare.model.lifecycle.LifecycleRules;
-import flare.model.replica.Replica;
 import flare.testing.Seed;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -63,7 +63,8 @@ class LifecycleRulesTest {
 
     @Test
     void earliestEnabledRuleWins() {
-        LifecycleRule off = new LifecycleRule("off", false, ALL, Optional.of(Expiration.afterDays(1)), Optional.empty(), Optional.empty(), false);
+        LifecycleRule off = new LifecycleRule(
+                "off", false, ALL, Optional.of(Expiration.afterDays(1)), Optional.empty(), Optional.empty(), false);
         LifecycleRules rules = new LifecycleRules(
                 List.of(named("late", expiring(ALL, 9)), named("early", expiring(Filter.prefix("logs/"), 3)), off));
         Due due = rules.ofCurrent(version(), DAYS).orElseThrow();
@@ -78,7 +79,14 @@ class LifecycleRulesTest {
 
     @Test
     void noncurrentAgeStartsAtSuccessorAndNewestVersionsAreKept() {
-        LifecycleRules rules = new LifecycleRules(List.of(new LifecycleRule("r", true, ALL, Optional.empty(), Optional.of(new Noncurrent(Optional.of(2), Optional.of(3))), Optional.empty(), false)));
+        LifecycleRules rules = new LifecycleRules(List.of(new LifecycleRule(
+                "r",
+                true,
+                ALL,
+                Optional.empty(),
+                Optional.of(new Noncurrent(Optional.of(2), Optional.of(3))),
+                Optional.empty(),
+                false)));
         Instant since = Instant.parse("2026-05-01T12:00:00Z");
         assertThat(rules.ofNoncurrent(version(), since, 2, DAYS)).isEmpty();
         assertThat(rules.ofNoncurrent(version(), since, 3, DAYS).map(Due::at))
@@ -101,8 +109,8 @@ class LifecycleRulesTest {
 
     @Test
     void rejectsRulesWithMissingOrConflictingActions() {
-        assertThatThrownBy(
-                        () -> new LifecycleRule("r", true, ALL, Optional.empty(), Optional.empty(), Optional.empty(), false))
+        assertThatThrownBy(() ->
+                        new LifecycleRule("r", true, ALL, Optional.empty(), Optional.empty(), Optional.empty(), false))
                 .isInstanceOf(IllegalArgumentException.class);
         assertThatThrownBy(() -> new Expiration(Optional.of(1), Optional.of(WRITTEN), false))
                 .isInstanceOf(IllegalArgumentException.class);
@@ -192,7 +200,14 @@ class LifecycleRulesTest {
     }
 
     private static LifecycleRule named(String id, LifecycleRule rule) {
-        return new LifecycleRule(id, rule.enabled(), rule.filter(), rule.expiration(), rule.noncurrent(), rule.abortUploadsAfterDays(), false);
+        return new LifecycleRule(
+                id,
+                rule.enabled(),
+                rule.filter(),
+                rule.expiration(),
+                rule.noncurrent(),
+                rule.abortUploadsAfterDays(),
+                false);
     }
 
     private static Optional<Instant> current(LifecycleRule rule, Version version) {

@@ -97,7 +97,8 @@ class RootCredentialsFlagTest {
     }
 
     private boolean detectsMissing() {
-        boolean isSet = await(metadata.read(new Query.GetWorker("root-credentials"))).paused();
+        boolean isSet =
+                await(metadata.read(new Query.GetWorker("root-credentials"))).paused();
         return catchThrowableOfType(
                         StartFailedException.class,
                         () -> RootCredentialsFlag.recordOrRequire(isSet, OPEN, metadata, Set.of(OWN_NODE), writes))

@@ -1,7 +1,6 @@
 package flare.background.repair.check;
 
 import flare.background.repair.copies.CopyVerifier;
-import flare.background.repair.copies.CopyVerifier.Verdict;
 import flare.background.worker.BlockingMetadata;
 import flare.data.DataNodes;
 import flare.metadata.CopyStatus;
@@ -18,8 +17,6 @@ import flare.model.text.Plurals;
 import flare.util.Interrupts;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collection;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;

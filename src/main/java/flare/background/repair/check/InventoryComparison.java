@@ -2,34 +2,20 @@ package flare.background.repair.check;
 
 import flare.background.repair.copies.CopyVerifier;
 import flare.background.repair.copies.CopyVerifier.Verdict;
-import flare.background.worker.BlockingMetadata;
-import flare.data.DataNodes;
 import flare.metadata.CopyStatus;
 import flare.metadata.Query;
-import flare.metadata.Referent;
 import flare.model.ChunkId;
-import flare.model.Fault;
-import flare.model.FlareException;
 import flare.model.NodeId;
-import flare.model.NodeState;
 import flare.model.layout.ChunkRecord;
-import flare.model.layout.Stripe;
-import flare.model.text.Plurals;
-import flare.util.Interrupts;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Function;
-import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Compares pages of chunk records with the inventories of the nodes, for {@link DiskFsck}. {@link DiskReport} explains
@@ -53,7 +39,10 @@ final class InventoryComparison {
     long foreign;
     long unanswered;
 
-    InventoryComparison(Function<Query.ExplainCopies, List<CopyStatus>> explainCopies, CopyVerifier verifier, DiskFindings findings) {
+    InventoryComparison(
+            Function<Query.ExplainCopies, List<CopyStatus>> explainCopies,
+            CopyVerifier verifier,
+            DiskFindings findings) {
         this.explainCopies = explainCopies;
         this.verifier = verifier;
         this.findings = findings;

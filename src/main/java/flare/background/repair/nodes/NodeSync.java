@@ -9,7 +9,6 @@ import flare.metadata.ClusterState;
 import flare.metadata.Command;
 import flare.metadata.Query;
 import flare.metadata.StoreFlag;
-import flare.metadata.WorkerCursor;
 import flare.model.FlareException;
 import flare.model.Machine;
 import flare.model.NodeId;

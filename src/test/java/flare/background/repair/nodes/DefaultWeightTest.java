@@ -12,7 +12,6 @@ import flare.data.health.Probe;
 import flare.metadata.Command;
 import flare.metadata.Query;
 import flare.metadata.StoreFlag;
-import flare.metadata.WorkerCursor;
 import flare.model.NodeId;
 import flare.model.NodeInfo;
 import flare.model.layout.CodingPolicy;
@@ -56,8 +55,7 @@ class DefaultWeightTest {
 
     @Test
     void isTheSizeInTerabytesInANewClusterThatWillUseCoding() {
-        world.blockingMetadata.submit(
-                StoreFlag.INITIAL_CODING.set());
+        world.blockingMetadata.submit(StoreFlag.INITIAL_CODING.set());
         discover(4.0008, 4.0003, 0.5);
         discover(16);
         assertThat(weights()).containsExactly(4.0, 4.0, 0.5, 16.0);
