@@ -41,6 +41,12 @@ final class Admin {
         return send(HttpRequest.newBuilder(admin.resolve("/admin/status")).timeout(Duration.ofSeconds(5)));
     }
 
+    static int featureLevel(URI admin) throws IOException {
+        return send(HttpRequest.newBuilder(admin.resolve("/admin/settings")))
+                .path("featureLevel")
+                .asInt();
+    }
+
     /** Returns the worker's backlog, or -1 if the process reports no such worker. */
     static long left(ServerProcess api, String worker) throws IOException {
         for (JsonNode one : status(api).path("workers")) {

@@ -76,12 +76,6 @@ final class GoldenEvents {
         assertThat(Admin.post(admin, "/admin/fsck").path("problems").asInt(-1)).isZero();
     }
 
-    /** Checks that a cluster below feature level 11 starts no change log, which an older version could not open. */
-    void assertRejected() throws Exception {
-        assertThat(send("PUT", "/open?flare-feed", FEED, Map.of()).body()).contains("needs feature level 11");
-        assertThat(get("/open?events=s3:ObjectCreated:Put").statusCode()).isEqualTo(501);
-    }
-
     FeedPage readFeed() throws Exception {
         return new ObjectMapper().readValue(get(PATH + "?changes").body(), FeedPage.class);
     }

@@ -52,14 +52,6 @@ final class GoldenImport {
         assertThat(send(409, "DELETE", KEY, "", replica(MARKER, ""))).contains("ReplicaExists");
     }
 
-    /** Checks that a cluster below feature level 10 stores nothing that an older version would misread. */
-    void assertRejected() throws Exception {
-        assertThat(send(501, "PUT", "/open?flare-import", "<Import><Source>s</Source></Import>", Map.of()))
-                .contains("needs feature level 10");
-        send(501, "PUT", "/open/public", "replica", replica("null", ""));
-        send(501, "DELETE", "/open/public?versionId=" + LOCKED, "", Map.of());
-    }
-
     private static Map<String, String> replica(String id, String more) {
         return Map.of("x-amz-flare-replica", "provenance=imported&time=1500000000123&id=" + id + more);
     }

@@ -4,12 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import flare.auth.oidc.MockProvider;
 import flare.auth.sigv4.AccessKeyId;
 import flare.auth.sigv4.SecretKey;
 import flare.auth.sigv4.Signer;
 import flare.auth.sigv4.WireRequest;
-import flare.model.TimeGaps;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
@@ -22,7 +20,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.MessageDigest;
-import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Base64;
@@ -32,16 +29,10 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
-import java.util.zip.ZipOutputStream;
 
-/**
- * Writes and verifies the data directory fixtures in {@code src/test/resources/flare/harness}. Each fixture is the
- * directory of a server of some Flare version that was killed. {@code main} writes a fixture to the given directory. A
- * fixture is written once per released format and never changed.
- */
+/** Writes and verifies the objects, buckets and users of a {@link GoldenStore} up to feature level 9. */
 final class GoldenServer {
 
     static final String ROOT_SECRET = "the-secret-of-nobodys-root";
@@ -54,9 +45,7 @@ final class GoldenServer {
     private static final String BERTS_SECRET = "the-secret-of-nobodys-bert";
 
     private static final Duration LIMIT = Duration.ofMinutes(1);
-    private static final int CHUNK_BYTES = 64 * 1024;
-    /** The fixture writes more log entries than this, so that it contains both a snapshot and later entries. */
-    private static final int SNAPSHOT_ENTRIES = 20;
+    static final int CHUNK_BYTES = 64 * 1024;
 
     private static final String LIKE_ALL_OTHERS = ", in a line that goes on and ends as all others do\n";
     private static final String INLINE = text("inline", 100);
@@ -72,9 +61,12 @@ final class GoldenServer {
 
     private static final String RECODED = text("recoded", 280_000);
 
-    /** Files that a start doesn't need: RocksDB's library, its log (which names the machine), and the random reserve files. */
-    private static final Pattern LEFT_OUT =
-            Pattern.compile("meta/native.*|.*/LOG(\\.old\\..*)?|.*/packs/spare|meta/\\.reserve.*");
+    /** The value of the cluster setting {@code coding}, and the scheme that results from it. */
+    record Scheme(String setting, String shards) {
+        int codedBytes(URI admin) throws IOException {
+            return Admin.status(admin).at("/stripes/bytesByScheme/" + shards).asInt();
+        }
+    }
 
     private final HttpClient http = HttpClient.newHttpClient();
     private final URI objects;
@@ -88,56 +80,7 @@ final class GoldenServer {
         this.objects = objects;
     }
 
-    public static void main(String[] arguments) throws Exception {
-        Path archive = Path.of(arguments[0]).resolve("server-" + arguments[1] + ".zip");
-        Path directory = Files.createTempDirectory("golden").resolve("server");
-        try (MockProvider provider = new MockProvider(Clock.systemUTC());
-                ServerProcess server = new ServerProcess("golden", directory)
-                        .set("flare.oidc.corp.issuer", provider.issuer())
-                        .set("flare.oidc.corp.audience", MockProvider.CLIENT_ID)
-                        .set("flare.oidc.corp.policy-claim", "policy")
-                        .set("flare.oidc.k8s.issuer", provider.issuer())
-                        .set("flare.oidc.k8s.audience", "pods")
-                        .set("flare.cluster-secret", Topology.SECRET)
-                        .set("flare.s3.root-access-key", "root")
-                        .set("flare.s3.root-secret-key", ROOT_SECRET)
-                        .set("flare.copies", 2)
-                        .set("flare.coding", "2+1")
-                        .set("flare.chunk-size", CHUNK_BYTES)
-                        .set("flare.min-part-size", CHUNK_BYTES)
-                        .set("flare.raft.segment-size", "1MiB")
-                        .set("flare.raft.snapshot-entries", SNAPSHOT_ENTRIES)) {
-            server.set("flare.http.long-answer-after", "1ms").start().awaitReady();
-            GoldenServer golden = new GoldenServer(server.object("/"));
-            golden.write(server.admin("/"));
-            golden.writeAnnouncedVersion();
-            server.unset("flare.http.long-answer-after");
-            // The downtime is stored as a gap in the log time.
-            server.stop();
-            Sleep.millis(TimeGaps.TOLERANCE.toMillis());
-            server.start().awaitReady();
-            // Written before the bucket is encrypted, because ciphertext would make the archive much larger.
-            golden.put("/open/coded", CODED);
-            golden.assertLevel6Intact(server.admin("/"));
-            golden.writeLevel7(server.admin("/"));
-            golden.writeLevel4(server.admin("/"));
-            golden.writeLevel8(server.admin("/"));
-            GoldenIdentities.write(server.admin("/"));
-            golden.assertLevel9Intact(server.admin("/"));
-            golden.assertLevel7Intact(server.admin("/"));
-            new GoldenImport(golden).write();
-            new GoldenEvents(server.object("/"), server.admin("/")).write();
-            new GoldenOrdering(server.object("/"), server.admin("/")).write();
-            GoldenLogins logins = new GoldenLogins(provider, server.object("/"), server.admin("/"));
-            logins.createUsers();
-            logins.revoke();
-            new GoldenGrants(server.admin("/")).write();
-            server.kill();
-        }
-        pack(directory, archive);
-    }
-
-    private void write(URI admin) throws Exception {
+    void write(URI admin) throws Exception {
         put("/object/inline", INLINE);
         put("/object/one-chunk", ONE_CHUNK);
         put("/object/chunks", CHUNKS);
@@ -168,7 +111,7 @@ final class GoldenServer {
     }
 
     /** Adds the features of levels 3 and 4: a lock, a quota, encryption and lifecycle rules. Small chunks are in packs. */
-    private void writeLevel4(URI admin) throws Exception {
+    void writeLevel4(URI admin) throws Exception {
         put(
                 "/versioned?object-lock",
                 "<ObjectLockConfiguration><ObjectLockEnabled>Enabled</ObjectLockEnabled>"
@@ -207,40 +150,46 @@ final class GoldenServer {
                 .contains("QuotaExceeded");
     }
 
-    /** Checks the erasure coded object, its stripe totals and the coding scheme. */
-    void assertLevel6Intact(URI admin) throws Exception {
-        assertCoded(admin, CODED.length());
+    /** Adds an erasure coded object. Must precede {@link #writeLevel4}, because ciphertext would make the archive much larger. */
+    void writeLevel6(URI admin, Scheme scheme) throws Exception {
+        put("/open/coded", CODED);
+        assertLevel6Intact(admin, scheme);
     }
 
-    private void assertCoded(URI admin, int codedBytes) throws Exception {
+    /** Checks the erasure coded object, its stripe totals and the coding scheme. */
+    void assertLevel6Intact(URI admin, Scheme scheme) throws Exception {
+        assertCoded(admin, scheme, CODED.length());
+    }
+
+    private void assertCoded(URI admin, Scheme scheme, int codedBytes) throws Exception {
         assertThat(read("/open/coded")).isEqualTo(CODED);
-        assertThat(Admin.status(admin).at("/stripes/bytesByScheme/2+1").asInt()).isEqualTo(codedBytes);
+        assertThat(scheme.codedBytes(admin)).isEqualTo(codedBytes);
         assertThat(Admin.send(HttpRequest.newBuilder(admin.resolve("/admin/settings")))
                         .path("coding")
                         .asText())
-                .isEqualTo("2+1");
+                .isEqualTo(scheme.setting());
     }
 
     /** Recodes a blob that two objects and an open upload share. The upload keeps the old blob with its successor. */
-    private void writeLevel7(URI admin) throws Exception {
+    void writeLevel7(URI admin, Scheme scheme) throws Exception {
         Admin.post(admin, "/admin/settings?coding=off");
         // Uploads see a change of the settings only after a short delay.
         await().atMost(LIMIT).until(() -> {
             put("/open/recoded", RECODED);
-            return Admin.status(admin).at("/stripes/bytesByScheme/2+1").asInt() == CODED.length();
+            return scheme.codedBytes(admin) == CODED.length();
         });
         copy("/open/recoded", "/open/recoded-copy");
         copy(
                 "/open/recoded",
                 "/open/unfinished?partNumber=1&uploadId="
                         + first("UploadId", send(ROOT, "POST", "/open/unfinished?uploads", "")));
-        Admin.post(admin, "/admin/settings?coding=2%2B1");
+        Admin.post(admin, "/admin/settings?coding=" + scheme.setting().replace("+", "%2B"));
         assertThat(recode(admin)).isEqualTo(RECODED.length());
     }
 
     /** Checks the data of levels 6 and 7, and the saved state of the recode. */
-    void assertLevel7Intact(URI admin) throws Exception {
-        assertCoded(admin, CODED.length() + RECODED.length());
+    void assertLevel7Intact(URI admin, Scheme scheme) throws Exception {
+        assertCoded(admin, scheme, CODED.length() + RECODED.length());
         assertThat(read("/open/recoded")).isEqualTo(RECODED);
         assertThat(read("/open/recoded-copy")).isEqualTo(RECODED);
         JsonNode recode = Admin.status(admin).path("recode");
@@ -251,7 +200,7 @@ final class GoldenServer {
     }
 
     /** Adds a website configuration, and a user with a declared key. */
-    private void writeLevel8(URI admin) throws Exception {
+    void writeLevel8(URI admin) throws Exception {
         put(
                 "/open?website",
                 "<WebsiteConfiguration><IndexDocument><Suffix>public</Suffix></IndexDocument></WebsiteConfiguration>");
@@ -323,7 +272,7 @@ final class GoldenServer {
     }
 
     /** Copies until a response is sent before its commit, so that the version gets an announced id (level 13). */
-    private void writeAnnouncedVersion() throws Exception {
+    void writeAnnouncedVersion() throws Exception {
         put("/announced", "");
         put("/announced?versioning", "<VersioningConfiguration><Status>Enabled</Status></VersioningConfiguration>");
         Map<String, String> headers =
@@ -363,6 +312,7 @@ final class GoldenServer {
         assertThat(buckets)
                 .filteredOn(name -> !name.equals(GoldenImport.BUCKET) && !name.equals(GoldenEvents.BUCKET))
                 .filteredOn(name -> !GoldenOrdering.BUCKETS.contains(name) && !name.equals("announced"))
+                .filteredOn(name -> !GoldenHistory.BUCKETS.contains(name) && !name.equals(GoldenKeys.BUCKET))
                 .containsExactly("object", "open", "versioned");
         assertThat(answer(Optional.of(ANNA), "GET", "/versioned/key", "").statusCode())
                 .isEqualTo(404);
@@ -387,7 +337,7 @@ final class GoldenServer {
         return send(ANNA, "GET", target, "");
     }
 
-    private String send(Signer signer, String method, String target, String body) throws Exception {
+    String send(Signer signer, String method, String target, String body) throws Exception {
         HttpResponse<String> response = answer(Optional.of(signer), method, target, body);
         assertThat(response.statusCode())
                 .as("%s %s: %s", method, target, response.body())
@@ -395,7 +345,7 @@ final class GoldenServer {
         return response.body();
     }
 
-    private HttpResponse<String> answer(Optional<Signer> signer, String method, String target, String body)
+    HttpResponse<String> answer(Optional<Signer> signer, String method, String target, String body)
             throws Exception {
         return answer(signer, method, target, body, Map.of());
     }
@@ -435,7 +385,7 @@ final class GoldenServer {
     }
 
     /** Returns text of the given length that is unique to the name and offset but compresses well. */
-    private static String text(String name, int bytes) {
+    static String text(String name, int bytes) {
         StringBuilder text = new StringBuilder();
         for (int line = 0; text.length() < bytes; line++) {
             text.append(name).append(' ').append(line).append(LIKE_ALL_OTHERS);
@@ -443,7 +393,7 @@ final class GoldenServer {
         return text.substring(0, bytes);
     }
 
-    private static String first(String element, String document) {
+    static String first(String element, String document) {
         return all(element, document).get(0);
     }
 
@@ -453,23 +403,6 @@ final class GoldenServer {
                 .results()
                 .map((MatchResult found) -> found.group(1))
                 .toList();
-    }
-
-    private static void pack(Path directory, Path archive) throws IOException {
-        try (ZipOutputStream zip = new ZipOutputStream(Files.newOutputStream(archive), StandardCharsets.UTF_8);
-                Stream<Path> found = Files.walk(directory)) {
-            for (Path file : found.sorted().toList()) {
-                String name = directory.relativize(file).toString();
-                if (name.isEmpty() || LEFT_OUT.matcher(name).matches()) {
-                    continue;
-                }
-                boolean isDirectory = Files.isDirectory(file);
-                zip.putNextEntry(new ZipEntry(isDirectory ? name + "/" : name));
-                if (!isDirectory) {
-                    Files.copy(file, zip);
-                }
-            }
-        }
     }
 
     static void unpack(InputStream archive, Path directory) throws IOException {

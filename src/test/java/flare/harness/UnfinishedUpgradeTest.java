@@ -5,9 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import flare.Flare;
 import flare.cli.FlareCommand;
-import flare.config.Settings;
 import flare.metadata.FeatureLevel;
-import java.io.InputStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.net.http.HttpResponse;
@@ -16,7 +14,6 @@ import java.time.Duration;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -40,14 +37,8 @@ class UnfinishedUpgradeTest {
 
     @BeforeAll
     static void start(@TempDir Path directory) throws Exception {
-        try (InputStream stored = UnfinishedUpgradeTest.class.getResourceAsStream("server-level-12.zip")) {
-            GoldenServer.unpack(Objects.requireNonNull(stored), directory);
-        }
-        flare = Flare.start(Settings.load("""
-                flare.data-dir = "%s", flare.http.port = 0, flare.admin.port = 0, flare.raft.port = 0, flare.data.port = 0
-                flare.session { renew-every = 500ms, expire-after = 3s }
-                flare.cluster-secret = "%s", flare.s3 { root-access-key = root, root-secret-key = "%s" }
-                """.formatted(directory, Topology.SECRET, GoldenServer.ROOT_SECRET)));
+        GoldenStore.LEVEL_12_DISKS.unpack(directory);
+        flare = GoldenStore.LEVEL_12_DISKS.start(directory, Map.of());
     }
 
     @AfterAll
