@@ -50,6 +50,11 @@ record GoldenLogins(MockProvider provider, URI objects, URI admin) {
         assertThat(Admin.send(HttpRequest.newBuilder(admin.resolve(DORA))).toString())
                 .contains("readonly")
                 .doesNotContain("writeonly");
+        assertRejected();
+    }
+
+    /** Checks the tokens that get no session. The server needs no write for this. */
+    void assertRejected() throws Exception {
         assertThat(logIn("emil")).contains("<Error>", "was removed");
         assertThat(logIn("fred")).contains("<Error>", "sessions were ended");
     }

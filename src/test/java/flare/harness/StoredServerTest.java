@@ -8,32 +8,43 @@ import flare.Flare;
 import flare.auth.oidc.MockProvider;
 import flare.harness.GoldenStore.Part;
 import flare.metadata.FeatureLevel;
+import flare.telemetry.CrashPoint;
 import java.io.IOException;
 import java.net.URI;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Starts this build on the directories that earlier versions wrote. */
 @Tag("slow")
 class StoredServerTest {
 
-    private static final Duration LIMIT = Duration.ofMinutes(1);
+    private static final Duration LIMIT = Duration.ofMinutes(2);
+    private static final int HALTED_BY_CRASH_POINT = 137;
+    private static final int DISK_MEBIBYTES = 512;
 
-    @TempDir
-    Path directory;
-
+    private final Path temporary;
+    private final Path directory;
     private final MockProvider provider;
     private final Instant began = Instant.now();
 
-    StoredServerTest() throws IOException {
+    StoredServerTest(@TempDir Path temporary) throws IOException {
+        this.temporary = temporary;
+        directory = temporary.resolve("disk/store");
         provider = new MockProvider(Clock.systemUTC());
     }
 
@@ -48,6 +59,9 @@ class StoredServerTest {
         store.unpack(directory);
         try (Flare flare = start(store)) {
             assertWhole(store, flare);
+            assertThat(Admin.featureLevel(flare.admin()))
+                    .as("the previous release can still be started")
+                    .isEqualTo(Math.max(store.level(), FeatureLevel.BASELINE));
             new GoldenServer(flare.objects()).put("/open/later", "later");
             // The request is rejected until the session of the killed older process has expired.
             await().atMost(LIMIT)
@@ -63,9 +77,74 @@ class StoredServerTest {
         }
     }
 
+    @Test
+    void opensWholeAfterAKillBetweenTwoRaises() throws Exception {
+        opensWholeAfterAKillDuringTheRaise(GoldenStore.LEVEL_2);
+    }
+
+    @ParameterizedTest
+    @MethodSource("storesBelowTheBaseline")
+    @Tag("full")
+    void opensWholeAfterAKillDuringTheRaise(GoldenStore store) throws Exception {
+        store.unpack(directory);
+        int middle = (FeatureLevel.BASELINE - store.level()) / 2 + 1;
+        try (ServerProcess server = process(store)) {
+            server.jvm("-Dflare-test.crash-point=" + CrashPoint.BEFORE_BASELINE_RAISE + ":" + middle);
+            assertThat(server.start().awaitExit(LIMIT)).as(server.logTail()).isEqualTo(HALTED_BY_CRASH_POINT);
+        }
+        try (Flare flare = start(store)) {
+            assertThat(Admin.featureLevel(flare.admin())).isEqualTo(FeatureLevel.BASELINE);
+            assertWhole(store, flare);
+            assertUsable(store, flare.objects(), flare.admin());
+        }
+    }
+
+    @Test
+    void keepsRevocationsOnAFullDisk() throws Exception {
+        servesReadsOnAFullDiskAndIsRaisedOnceItHasSpace(GoldenStore.LEVEL_11_REVOKED);
+    }
+
+    @ParameterizedTest
+    @MethodSource("storesBelowTheBaseline")
+    @Tag("full")
+    void servesReadsOnAFullDiskAndIsRaisedOnceItHasSpace(GoldenStore store) throws Exception {
+        try (LoopImage image = mountDisk();
+                ServerProcess server = process(store)) {
+            store.unpack(directory);
+            Path ballast = image.fill("other");
+            URI objects = server.start().object("/");
+            URI admin = server.admin("/");
+            GoldenServer client = new GoldenServer(objects);
+            eventually(server, client::assertIntact);
+            GoldenLogins logins = new GoldenLogins(provider, objects, admin);
+            if (store.has(Part.SESSIONS)) {
+                new GoldenSessions(logins, directory).assertRevoked();
+                logins.assertRejected();
+            }
+            assertThat(client.answer(Optional.of(GoldenServer.ROOT), "PUT", "/open/later", "later")
+                            .statusCode())
+                    .isIn(503, 507);
+            assertThat(Admin.featureLevel(admin)).isEqualTo(store.level());
+
+            Files.delete(ballast);
+            eventually(server, () -> client.put("/open/later", "later"));
+            assertThat(Admin.featureLevel(admin)).isEqualTo(FeatureLevel.BASELINE);
+            server.awaitReady();
+            assertWhole(store, objects, admin);
+        }
+    }
+
+    static Stream<GoldenStore> storesBelowTheBaseline() {
+        return Stream.of(GoldenStore.values()).filter(store -> store.level() < FeatureLevel.BASELINE);
+    }
+
     private void assertWhole(GoldenStore store, Flare flare) throws Exception {
-        store.assertWhole(flare.objects(), flare.admin());
-        GoldenLogins logins = new GoldenLogins(provider, flare.objects(), flare.admin());
+        assertWhole(store, flare.objects(), flare.admin());
+    }
+
+    private void assertWhole(GoldenStore store, URI objects, URI admin) throws Exception {
+        store.assertWhole(objects, admin);
+        GoldenLogins logins = new GoldenLogins(provider, objects, admin);
         if (store.has(Part.SESSIONS)) {
             new GoldenSessions(logins, directory).assertRevoked();
         }
@@ -78,7 +157,7 @@ class StoredServerTest {
                     .isBefore(began);
             logins.assertNameIsReserved();
         }
-        assertThat(Admin.post(flare.admin(), "/admin/fsck").path("problems").asInt(-1))
+        assertThat(Admin.post(admin, "/admin/fsck").path("problems").asInt(-1))
                 .isZero();
     }
 
@@ -108,6 +187,30 @@ class StoredServerTest {
         assertThat(List.of("damaged", "first", "notAsked"))
                 .as("%s", comparison)
                 .allMatch(problems -> comparison.path(problems).isEmpty());
+    }
+
+    /** Mounts a file system that holds {@link #directory}. */
+    private LoopImage mountDisk() {
+        try {
+            return LoopImage.small(temporary, "disk", DISK_MEBIBYTES);
+        } catch (IOException e) {
+            return Assumptions.abort("this host does not support loop images: " + e.getMessage());
+        }
+    }
+
+    private static void eventually(ServerProcess server, ThrowingRunnable check) {
+        try {
+            await().atMost(LIMIT)
+                    .ignoreExceptionsInstanceOf(IOException.class)
+                    .failFast("the server has exited", () -> !server.isAlive())
+                    .untilAsserted(check);
+        } catch (RuntimeException e) {
+            throw new AssertionError("The server's log ends with:\n" + server.logTail(), e);
+        }
+    }
+
+    private ServerProcess process(GoldenStore store) {
+        return store.process(directory, GoldenStore.providerSettings(provider)).logTo(temporary.resolve("server.log"));
     }
 
     private Flare start(GoldenStore store) {

@@ -7,6 +7,7 @@ import flare.metadata.FeatureLevel;
 import flare.metadata.Metadata;
 import flare.metadata.Query;
 import flare.model.FlareException;
+import flare.telemetry.CrashPoint;
 import flare.util.DaemonThreads;
 import java.net.URI;
 import java.time.Duration;
@@ -116,6 +117,7 @@ public final class BaselineUpgrade implements AutoCloseable {
             waitedAtLevel.ifPresent(afterWait);
             waitedAtLevel = OptionalInt.empty();
             for (int next = level + 1; next <= FeatureLevel.BASELINE; next++) {
+                CrashPoint.BEFORE_BASELINE_RAISE.reached();
                 blocking.submit(new Command.RaiseFeatureLevel(next));
             }
             return true;
