@@ -192,6 +192,7 @@ public final class DiskFsck {
                 .toList();
         withRetry(() -> repairer.recover(lost)).forEach((chunk, nodes) -> {
             SeenChunk observed = Objects.requireNonNull(page.get(chunk));
+            comparison.onDisks += nodes.stream().filter(observed.gone::contains).count();
             observed.gone.removeAll(nodes);
             observed.seen += nodes.size();
             findings.add("chunk " + chunk + ": recovered on nodes " + nodes);

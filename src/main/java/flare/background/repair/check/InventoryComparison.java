@@ -96,7 +96,10 @@ final class InventoryComparison {
         verdicts.forEach((chunk, verdict) -> {
             SeenChunk observed = Objects.requireNonNull(unseen.get(chunk));
             switch (verdict) {
-                case GOOD -> observed.seen++;
+                case GOOD -> {
+                    observed.seen++;
+                    onDisks++;
+                }
                 case MISSING, CORRUPT -> gone.add(observed);
                 case UNREADABLE, UNKNOWN, NO_RESPONSE -> unanswered++;
             }
@@ -110,7 +113,9 @@ final class InventoryComparison {
             if (statuses.get(observed.chunk.id()) == CopyStatus.LOCATED) {
                 observed.gone.add(node);
             } else {
+                // The copy was deleted or moved after its record was read.
                 observed.seen++;
+                findings.copies--;
             }
         }
     }

@@ -122,6 +122,15 @@ class DiskFsckTest {
     }
 
     @Test
+    void countsACopyFromTheTrashAsFound() {
+        ChunkId chunk = new ChunkId(world.put("a", 2, 2, 1, 2), 1);
+        world.node(1).discarded.put(chunk, world.node(1).copies.remove(chunk));
+        world.node(2).copies.remove(chunk);
+        DiskReport report = run(world.repairingCheck(BATCH));
+        assertThat(List.of(report.copies(), report.onDisks(), report.missing())).containsExactly(4L, 3L, 1L);
+    }
+
+    @Test
     void aRepairReportsAChunkAsLostIfItsOtherCopyIsCorrupt() {
         BlobId blob = world.put("a", 2, 2, 1, 2);
         ChunkId chunk = new ChunkId(blob, 1);
@@ -280,6 +289,7 @@ class DiskFsckTest {
             DiskReport report = run(changing.diskCheck(BATCH));
             assertThat(report.first()).as("seed %d", seed).isEmpty();
             assertThat(report.notAsked()).as("seed %d", seed).isEmpty();
+            assertThat(report.onDisks()).as("seed %d", seed).isGreaterThanOrEqualTo(report.copies());
             assertThat(changes.made).isGreaterThan(20);
         }
     }
