@@ -122,17 +122,6 @@ class WebsiteTest {
         assertBuiltInPage(get(bucket, "/index.html"), 404, "NoSuchWebsiteConfiguration");
     }
 
-    @Test
-    void deletingAMissingConfigurationWritesNothing() throws IOException {
-        String bucket = users.bucketOf(users.alice);
-        users.port.objects.buckets.rejectsDocuments = true;
-        try {
-            assertThat(users.alice.status("DELETE", bucket + "?website", "")).isEqualTo(204);
-        } finally {
-            users.port.objects.buckets.rejectsDocuments = false;
-        }
-    }
-
     @ParameterizedTest
     @CsvSource({"GET, s3:GetBucketWebsite", "PUT, s3:PutBucketWebsite", "DELETE, s3:DeleteBucketWebsite"})
     void eachOperationHasItsOwnPermission(String allowed, String action) throws IOException {

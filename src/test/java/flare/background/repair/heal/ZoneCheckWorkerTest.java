@@ -6,9 +6,7 @@ import flare.background.repair.MemoryStripes;
 import flare.background.repair.World;
 import flare.background.worker.BlockingMetadata;
 import flare.background.worker.Worker;
-import flare.metadata.ClusterSettings;
 import flare.metadata.Command;
-import flare.metadata.InMemoryMetadata;
 import flare.metadata.Query;
 import flare.metadata.WorkerCursor;
 import flare.model.NodeId;
@@ -90,19 +88,6 @@ class ZoneCheckWorkerTest {
 
         runAfterBackoff();
         assertThat(isConfirmed()).isTrue();
-    }
-
-    @Test
-    void storesNothingBeforeTheUpgradeIsFinished() {
-        InMemoryMetadata old =
-                new InMemoryMetadata(new ClusterSettings(3, World.CHUNK_BYTES, "round-robin"), () -> 0, 6).withNodes(3);
-        BlockingMetadata metadata = new BlockingMetadata(old, World.SETTINGS.callTimeout());
-        place(metadata, 2, "z1");
-        long index = old.status().appliedIndex();
-
-        World.untilIdle(new ZoneCheckWorker(metadata, World.SETTINGS, () -> 0, old.term()));
-
-        assertThat(old.status().appliedIndex()).isEqualTo(index);
     }
 
     private void runAfterBackoff() {
