@@ -114,7 +114,11 @@ final class OpenedMetadata {
      */
     void raiseToBaseline(IntConsumer afterWait) {
         baseline = new BaselineUpgrade(
-                metadata(), settings.session(), settings.repair().callTimeout(), afterWait);
+                metadata(),
+                settings.session(),
+                settings.repair().callTimeout(),
+                settings.raft().peers().isEmpty(),
+                afterWait);
         shutdown.add("feature level", baseline());
         baseline().start(initial().state().featureLevel());
         if (!raft().isReadOnly()) {

@@ -16,7 +16,9 @@ import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.awaitility.core.ThrowingRunnable;
@@ -74,6 +76,19 @@ class StoredServerTest {
             assertThat(new GoldenServer(again.objects()).read("/open/later")).isEqualTo("later");
             assertWhole(store, again);
             assertUsable(store, again.objects(), again.admin());
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"LEVEL_2", "LEVEL_11_DISKS"})
+    void acceptsWritesBeforeTheSessionOfTheKilledServerExpires(GoldenStore store) throws Exception {
+        store.unpack(directory);
+        Map<String, String> settings = new HashMap<>(GoldenStore.providerSettings(provider));
+        settings.put("flare.session.expire-after", 2 * LIMIT.toSeconds() + "s");
+        try (Flare flare = store.start(directory, settings)) {
+            GoldenServer client = new GoldenServer(flare.objects());
+            client.put("/open/later", "later");
+            assertThat(Duration.between(began, Instant.now())).isLessThan(LIMIT);
         }
     }
 
@@ -157,8 +172,7 @@ class StoredServerTest {
                     .isBefore(began);
             logins.assertNameIsReserved();
         }
-        assertThat(Admin.post(admin, "/admin/fsck").path("problems").asInt(-1))
-                .isZero();
+        assertThat(Admin.post(admin, "/admin/fsck").path("problems").asInt(-1)).isZero();
     }
 
     /** Uses the features that the store lacked, and reads the data that only a change makes visible. */

@@ -41,6 +41,7 @@ public final class BaselineUpgrade implements AutoCloseable {
     private final Metadata metadata;
     private final BlockingMetadata blocking;
     private final SessionSettings sessions;
+    private final boolean isStandalone;
     private final IntConsumer afterWait;
     private final CompletableFuture<Boolean> reached = new CompletableFuture<>();
     private final Thread thread = DaemonThreads.create("baseline-upgrade", this::run);
@@ -50,13 +51,20 @@ public final class BaselineUpgrade implements AutoCloseable {
     private @Nullable SessionExpiry expiry;
 
     /**
+     * @param isStandalone true if no other process can use the metadata
      * @param afterWait runs when a wait for other processes has ended, before this process raises the level. It
      *     receives the level at which an older version may have run until then.
      */
-    public BaselineUpgrade(Metadata metadata, SessionSettings sessions, Duration timeout, IntConsumer afterWait) {
+    public BaselineUpgrade(
+            Metadata metadata,
+            SessionSettings sessions,
+            Duration timeout,
+            boolean isStandalone,
+            IntConsumer afterWait) {
         this.metadata = metadata;
         this.blocking = new BlockingMetadata(metadata, timeout);
         this.sessions = sessions;
+        this.isStandalone = isStandalone;
         this.afterWait = afterWait;
     }
 
@@ -144,6 +152,13 @@ public final class BaselineUpgrade implements AutoCloseable {
 
     /** The session of a killed older process blocks the raise, and the worker that expires it has not started yet. */
     private void expireSessions() {
+        if (isStandalone) {
+            // This process holds the lock of the metadata directory, so its predecessors have stopped.
+            blocking.read(new Query.ListSessions()).live().stream()
+                    .filter(session -> session.featureLevel() < FeatureLevel.BASELINE)
+                    .forEach(session -> blocking.submit(new Command.CloseSession(session.id())));
+            return;
+        }
         OptionalLong term = metadata.status().leadingTerm();
         if (!term.equals(expiryTerm)) {
             expiryTerm = term;

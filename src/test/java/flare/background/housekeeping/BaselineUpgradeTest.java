@@ -109,6 +109,22 @@ class BaselineUpgradeTest {
     }
 
     @Test
+    void aStandaloneServerDoesNotWaitForTheSessionsOfItsKilledPredecessors() {
+        join("api-1", OLD_LEVEL);
+        join("random-id-of-an-early-release", OLD_LEVEL);
+        SessionSettings lasting =
+                Settings.load("flare.session.expire-after = 1h").session();
+        BaselineUpgrade upgrade = new BaselineUpgrade(metadata, lasting, LIMIT, true, waits::add);
+
+        upgrade.step();
+
+        assertThat(upgrade.step()).isTrue();
+        assertThat(blocking.read(new Query.ListSessions()).live())
+                .extracting(Query.SessionInfo::id)
+                .containsExactly(stored.session().id());
+    }
+
+    @Test
     void commitsTheWriteThatFollowsAWaitBeforeItRaisesTheLevel() {
         StartupWrites writes = new StartupWrites();
         CompletableFuture<Void> recorded = new CompletableFuture<>();
@@ -155,7 +171,7 @@ class BaselineUpgradeTest {
     }
 
     private static BaselineUpgrade create(Metadata metadata, IntConsumer afterWait) {
-        return new BaselineUpgrade(metadata, SESSIONS, LIMIT, afterWait);
+        return new BaselineUpgrade(metadata, SESSIONS, LIMIT, false, afterWait);
     }
 
     private long join(String name, int featureLevel) {
