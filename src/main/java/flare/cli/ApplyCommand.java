@@ -48,7 +48,7 @@ final class ApplyCommand implements Callable<Integer> {
         try {
             return file.toString().equals("-") ? LocalInputs.collect(System.in) : LocalInputs.collect(file);
         } catch (InvalidSettingException e) {
-            throw new CommandFailedException(ExitCode.FAILURE, String.valueOf(e.getMessage()));
+            throw new CommandFailedException(String.valueOf(e.getMessage()));
         }
     }
 

@@ -40,15 +40,13 @@ final class BackupFile implements Closeable {
     static BackupFile create(Path path) throws IOException {
         Path file = path.toAbsolutePath();
         if (Files.exists(file, LinkOption.NOFOLLOW_LINKS)) {
-            throw new CommandFailedException(
-                    ExitCode.FAILURE, path + " already exists. Choose another name or remove the file.");
+            throw new CommandFailedException(path + " already exists. Choose another name or remove the file.");
         }
         if (file.getParent() == null || file.getFileName() == null) {
             throw new CommandFailedException(ExitCode.USAGE, path + " is not a valid file name.");
         }
         if (!Files.isDirectory(file.getParent())) {
-            throw new CommandFailedException(
-                    ExitCode.FAILURE, "The directory " + file.getParent() + " does not exist.");
+            throw new CommandFailedException("The directory " + file.getParent() + " does not exist.");
         }
         // The temporary name is unique, in case two commands write the same file. Temporary files are owner-only.
         return new BackupFile(file, Files.createTempFile(file.getParent(), file.getFileName() + ".", PARTIAL_SUFFIX));
@@ -65,7 +63,6 @@ final class BackupFile implements Closeable {
             publish();
         } catch (FileAlreadyExistsException e) {
             throw new CommandFailedException(
-                    ExitCode.FAILURE,
                     file + " was created by another command in the meantime and has not been overwritten.");
         }
         DurableFiles.sync(Objects.requireNonNull(file.getParent()));

@@ -5,7 +5,6 @@ import flare.admin.declare.StoredSetting;
 import flare.admin.json.BucketSettings;
 import flare.cli.common.AdminConnection;
 import flare.cli.common.CommandFailedException;
-import flare.cli.common.ExitCode;
 import flare.cli.common.Text;
 import flare.util.io.IoReason;
 import flare.util.io.TextFile;
@@ -70,8 +69,7 @@ final class BucketSettingCommands {
             String document =
                     server.fetch(path, BucketSettings.class).documents().get(name);
             if (document == null) {
-                throw new CommandFailedException(
-                        ExitCode.FAILURE, "Bucket " + bucket + " has no " + name + " setting.");
+                throw new CommandFailedException("Bucket " + bucket + " has no " + name + " setting.");
             }
             PrintWriter out = spec.commandLine().getOut();
             out.println(document);
@@ -137,11 +135,9 @@ final class BucketSettingCommands {
             Optional<StoredSetting> stored =
                     weaken || !StoredSetting.PROTECTIONS.contains(changed) ? Optional.empty() : readStored(changed);
             if (stored.isPresent() && stored.get().isWeakenedBy(wanted)) {
-                throw new CommandFailedException(
-                        ExitCode.FAILURE,
-                        "Bucket " + bucket + " has " + changed.cliName() + " "
-                                + changed.summarize(stored.get().document()) + ", and " + value
-                                + " protects less. To replace it anyway, add --weaken.");
+                throw new CommandFailedException("Bucket " + bucket + " has " + changed.cliName() + " "
+                        + changed.summarize(stored.get().document()) + ", and " + value
+                        + " protects less. To replace it anyway, add --weaken.");
             }
             return Optional.of(stored.map(current -> current.merge(wanted)).orElse(wanted));
         }

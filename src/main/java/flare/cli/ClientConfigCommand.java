@@ -1,7 +1,6 @@
 package flare.cli;
 
 import flare.cli.common.CommandFailedException;
-import flare.cli.common.ExitCode;
 import flare.config.InvalidSettingException;
 import flare.config.S3Settings;
 import flare.config.Settings;
@@ -108,7 +107,7 @@ final class ClientConfigCommand implements Callable<Integer> {
         try {
             return MinioServer.settings(MinioEnvironment.actual(), UncheckedSettings.load(""));
         } catch (InvalidSettingException e) {
-            throw new CommandFailedException(ExitCode.FAILURE, String.valueOf(e.getMessage()));
+            throw new CommandFailedException(String.valueOf(e.getMessage()));
         }
     }
 
@@ -155,7 +154,7 @@ final class ClientConfigCommand implements Callable<Integer> {
                     : s3.rootSecretKey().orElse(ANY);
         } catch (IOException e) {
             throw new CommandFailedException(
-                    ExitCode.FAILURE, "flare.s3.root-secret-key-file: " + SecretFile.explain(file.orElseThrow(), e));
+                    "flare.s3.root-secret-key-file: " + SecretFile.explain(file.orElseThrow(), e));
         }
     }
 }

@@ -7,7 +7,6 @@ import flare.cli.common.ProgressLine;
 import flare.cli.common.Text;
 import flare.cli.local.ClusterPlan;
 import flare.cli.local.LocalCluster;
-import flare.cli.local.LocalClusterException;
 import flare.cli.local.Network;
 import flare.cli.local.NodeReport;
 import java.io.PrintWriter;
@@ -18,7 +17,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -180,51 +178,45 @@ final class ClusterCommand extends CommandGroup {
                             defaultValue = DEFAULT_WAIT_SECONDS,
                             description = "Maximum time to wait (default: ${DEFAULT-VALUE}).")
                     int waitSeconds) {
-        return execute(() -> {
-            LocalCluster cluster;
-            try (ProgressLine progress = progressLine(common)) {
-                cluster = LocalCluster.up(
-                        common.directory,
-                        existing -> existing.map(plan -> resumed(plan, options, common))
-                                .orElseGet(() -> options.newPlan(
-                                        options.netns ? Network.separate(common.directory) : Network.LOOPBACK)),
-                        Duration.ofSeconds(waitSeconds),
-                        watcher(progress));
-            }
-            return show(common, cluster);
-        });
+        LocalCluster cluster;
+        try (ProgressLine progress = progressLine(common)) {
+            cluster = LocalCluster.up(
+                    common.directory,
+                    existing -> existing.map(plan -> resumed(plan, options, common))
+                            .orElseGet(() -> options.newPlan(
+                                    options.netns ? Network.separate(common.directory) : Network.LOOPBACK)),
+                    Duration.ofSeconds(waitSeconds),
+                    watcher(progress));
+        }
+        return show(common, cluster);
     }
 
     private static ClusterPlan resumed(ClusterPlan plan, PlanOptions options, CommonOptions common) {
         List<String> differences = options.differences(plan);
         if (!differences.isEmpty()) {
-            throw new CommandFailedException(
-                    ExitCode.FAILURE,
-                    "A different cluster already exists in " + common.directory + ": it has "
-                            + String.join("; ", differences) + ". Resume it with 'flare cluster up --dir "
-                            + common.directory + "', or choose another --dir.");
+            throw new CommandFailedException("A different cluster already exists in " + common.directory + ": it has "
+                    + String.join("; ", differences) + ". Resume it with 'flare cluster up --dir "
+                    + common.directory + "', or choose another --dir.");
         }
         return options.applyTo(plan);
     }
 
     @Command(name = "status", description = "Show the nodes. Exit with status 1 unless all are ready.")
     int status(@Mixin CommonOptions common) {
-        return execute(() -> show(common, LocalCluster.in(common.directory)));
+        return show(common, LocalCluster.in(common.directory));
     }
 
     @Command(name = "kill", description = "Kill nodes with SIGKILL.")
-    int kill(
+    void kill(
             @Mixin CommonOptions common,
             @Parameters(paramLabel = "NODE", arity = "1..*", description = NODES) List<String> nodes) {
-        return execute(() -> {
-            LocalCluster cluster = LocalCluster.in(common.directory);
-            cluster.kill(nodes);
-            return done(common, cluster);
-        });
+        LocalCluster cluster = LocalCluster.in(common.directory);
+        cluster.kill(nodes);
+        showIfJson(common, cluster);
     }
 
     @Command(name = "start", description = "Start stopped nodes and wait until they are ready.")
-    int start(
+    void start(
             @Mixin CommonOptions common,
             @Parameters(paramLabel = "NODE", arity = "1..*", description = NODES) List<String> nodes,
             @Option(
@@ -233,13 +225,11 @@ final class ClusterCommand extends CommandGroup {
                             defaultValue = DEFAULT_WAIT_SECONDS,
                             description = "Maximum time to wait (default: ${DEFAULT-VALUE}).")
                     int waitSeconds) {
-        return execute(() -> {
-            LocalCluster cluster = LocalCluster.in(common.directory);
-            try (ProgressLine progress = progressLine(common)) {
-                cluster.start(nodes, Duration.ofSeconds(waitSeconds), watcher(progress));
-            }
-            return done(common, cluster);
-        });
+        LocalCluster cluster = LocalCluster.in(common.directory);
+        try (ProgressLine progress = progressLine(common)) {
+            cluster.start(nodes, Duration.ofSeconds(waitSeconds), watcher(progress));
+        }
+        showIfJson(common, cluster);
     }
 
     @Command(
@@ -252,37 +242,34 @@ final class ClusterCommand extends CommandGroup {
             },
             footerHeading = "%nExample for an API node whose disk was wiped:%n",
             footer = {"  flare cluster forget api-3", "  flare cluster up", "  flare raft remove api-3 --even"})
-    int forget(
+    void forget(
             @Mixin CommonOptions common,
             @Parameters(paramLabel = "NODE", arity = "1..*", description = NODES) List<String> nodes) {
-        return execute(() -> {
-            LocalCluster.in(common.directory).forget(nodes);
-            PrintWriter out = spec.commandLine().getOut();
-            if (common.json) {
-                Text.json(out, Map.of("forgotten", nodes));
-            } else {
-                out.println("Forgot " + String.join(", ", nodes) + ". 'flare cluster up --dir " + common.directory
+        LocalCluster.in(common.directory).forget(nodes);
+        print(
+                common,
+                Map.of("forgotten", nodes),
+                "Forgot " + String.join(", ", nodes) + ". 'flare cluster up --dir " + common.directory
                         + "' now starts only the other nodes.");
-            }
-            out.flush();
-            return 0;
-        });
     }
 
     @Command(name = "down", description = "Stop all nodes gracefully and keep their data.")
-    int down(@Mixin CommonOptions common) {
-        return execute(() -> {
-            int stopped = LocalCluster.in(common.directory).down();
-            PrintWriter out = spec.commandLine().getOut();
-            if (common.json) {
-                Text.json(out, ("{\"stopped\":" + stopped + "}").getBytes(java.nio.charset.StandardCharsets.UTF_8));
-            } else {
-                out.println("Stopped " + Text.count(stopped, "node")
-                        + ". To resume the cluster, run 'flare cluster up --dir " + common.directory + "'.");
-            }
-            out.flush();
-            return 0;
-        });
+    void down(@Mixin CommonOptions common) {
+        int stopped = LocalCluster.in(common.directory).down();
+        print(
+                common,
+                Map.of("stopped", stopped),
+                "Stopped " + Text.count(stopped, "node") + ". To resume the cluster, run 'flare cluster up --dir "
+                        + common.directory + "'.");
+    }
+
+    private void print(CommonOptions common, Object json, String text) {
+        PrintWriter out = spec.commandLine().getOut();
+        if (common.json) {
+            Text.json(out, json);
+        } else {
+            out.println(text);
+        }
     }
 
     private ProgressLine progressLine(CommonOptions common) {
@@ -295,11 +282,10 @@ final class ClusterCommand extends CommandGroup {
     }
 
     /** Prints the state of the nodes if {@code --json} was given. */
-    private int done(CommonOptions common, LocalCluster cluster) {
+    private void showIfJson(CommonOptions common, LocalCluster cluster) {
         if (common.json) {
             show(common, cluster);
         }
-        return 0;
     }
 
     private int show(CommonOptions common, LocalCluster cluster) {
@@ -335,13 +321,5 @@ final class ClusterCommand extends CommandGroup {
                 node.address(),
                 node.admin(),
                 node.note() == null ? "" : node.note());
-    }
-
-    private static int execute(Supplier<Integer> action) {
-        try {
-            return action.get();
-        } catch (LocalClusterException e) {
-            throw new CommandFailedException(ExitCode.FAILURE, String.valueOf(e.getMessage()));
-        }
     }
 }

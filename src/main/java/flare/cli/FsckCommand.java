@@ -116,10 +116,8 @@ final class FsckCommand implements Callable<Integer> {
                 damaged.addAll(soFar.damaged());
                 if (soFar.error() != null) {
                     server.show(Json.with(json, Map.of("damaged", damaged)), DiskReport.class, FsckCommand::printFound);
-                    throw new CommandFailedException(
-                            ExitCode.FAILURE,
-                            "The comparison failed after " + Text.count(soFar.chunks(), "chunk") + ": "
-                                    + soFar.error());
+                    throw new CommandFailedException("The comparison failed after "
+                            + Text.count(soFar.chunks(), "chunk") + ": " + soFar.error());
                 }
                 if (soFar.finished()) {
                     return Json.with(json, Map.of("damaged", damaged));
@@ -131,16 +129,14 @@ final class FsckCommand implements Callable<Integer> {
                                 + Text.count(soFar.missing(), "copy") + " missing");
             }
         }
-        throw new CommandFailedException(
-                ExitCode.FAILURE, "The server ended its response early. Check its log and try again.");
+        throw new CommandFailedException("The server ended its response early. Check its log and try again.");
     }
 
     private static @Nullable String next(BufferedReader lines) {
         try {
             return lines.readLine();
         } catch (IOException e) {
-            throw new CommandFailedException(
-                    ExitCode.FAILURE, "The connection broke before the comparison finished: " + e.getMessage());
+            throw new CommandFailedException("The connection broke before the comparison finished: " + e.getMessage());
         }
     }
 

@@ -5,7 +5,6 @@ import flare.admin.json.RecodeStatus;
 import flare.admin.json.Status;
 import flare.cli.common.AdminConnection;
 import flare.cli.common.CommandFailedException;
-import flare.cli.common.ExitCode;
 import flare.cli.common.ProgressPoller;
 import flare.cli.common.Text;
 import java.io.PrintWriter;
@@ -57,7 +56,6 @@ final class LayoutChange {
         RecodeStatus ended = server.fetch("/admin/recode", RecodeStatus.class);
         if (!ended.state().equals("done") || ended.skippedBlobs() > 0) {
             throw new CommandFailedException(
-                    ExitCode.FAILURE,
                     "Not all objects were recoded. See 'flare recode status', and run this command again.");
         }
     }

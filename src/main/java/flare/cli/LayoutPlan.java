@@ -5,7 +5,6 @@ import flare.admin.json.NodeStatus;
 import flare.admin.json.Status;
 import flare.admin.json.Survives;
 import flare.cli.common.CommandFailedException;
-import flare.cli.common.ExitCode;
 import flare.cli.common.Text;
 import flare.model.layout.Coding;
 import flare.model.layout.CodingChoice;
@@ -204,6 +203,6 @@ record LayoutPlan(List<NodeStatus> leaving, List<String> settings, boolean recod
     }
 
     static CommandFailedException refusal(String reason) {
-        return new CommandFailedException(ExitCode.FAILURE, "Nothing was changed. " + reason);
+        return new CommandFailedException("Nothing was changed. " + reason);
     }
 }

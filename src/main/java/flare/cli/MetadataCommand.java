@@ -201,9 +201,9 @@ final class MetadataCommand extends CommandGroup {
                 file.equals(STDIO) ? new FileInputStream(FileDescriptor.in) : Files.newInputStream(Path.of(file))) {
             print(command.commandLine().getOut(), json, BackupReader.read(in, BackupReader.DISCARD), file);
         } catch (BackupException e) {
-            throw new CommandFailedException(ExitCode.FAILURE, file + ": " + e.getMessage());
+            throw new CommandFailedException(file + ": " + e.getMessage());
         } catch (IOException e) {
-            throw new CommandFailedException(ExitCode.FAILURE, "Cannot read " + file + ": " + IoReason.of(e));
+            throw new CommandFailedException("Cannot read " + file + ": " + IoReason.of(e));
         }
     }
 
@@ -221,7 +221,7 @@ final class MetadataCommand extends CommandGroup {
                 return OfflineExport.open(
                         directory, parent, Instant.now(), warning -> err.println("warning   " + warning));
             } catch (IOException e) {
-                throw new CommandFailedException(ExitCode.FAILURE, "Nothing was exported: " + IoReason.of(e));
+                throw new CommandFailedException("Nothing was exported: " + IoReason.of(e));
             } finally {
                 err.flush();
             }
@@ -251,13 +251,10 @@ final class MetadataCommand extends CommandGroup {
     }
 
     private static CommandFailedException failed(String result, IOException failure) {
-        return new CommandFailedException(
-                ExitCode.FAILURE,
-                result + ": "
-                        + (failure instanceof BackupException
-                                ? failure.getMessage()
-                                : "the server aborted, the connection broke, or the disk failed: "
-                                        + IoReason.of(failure)));
+        return new CommandFailedException(result + ": "
+                + (failure instanceof BackupException
+                        ? failure.getMessage()
+                        : "the server aborted, the connection broke, or the disk failed: " + IoReason.of(failure)));
     }
 
     private static void print(PrintWriter out, boolean json, BackupReport report, String name) {

@@ -108,7 +108,6 @@ final class MetadataImportCommand implements Runnable {
             List<Path> used = stopped.usedPeerDirectories();
             if (!replace && !used.isEmpty()) {
                 throw new CommandFailedException(
-                        ExitCode.FAILURE,
                         "Nothing was imported: the disks hold metadata in " + used + ", which may be newer than the"
                                 + " backup. Start the server, or try 'flare metadata recover'. To replace that metadata"
                                 + " and lose the writes made after the backup, add --replace.");
@@ -126,9 +125,9 @@ final class MetadataImportCommand implements Runnable {
                     "Invalid --peer " + peer
                             + ": expected id@host:port. To list the machines of a cluster, use --peers.");
         } catch (IOException e) {
-            throw new CommandFailedException(ExitCode.FAILURE, "Nothing was imported: " + IoReason.of(e));
+            throw new CommandFailedException("Nothing was imported: " + IoReason.of(e));
         } catch (IllegalStateException e) {
-            throw new CommandFailedException(ExitCode.FAILURE, "Nothing was imported: " + e.getMessage());
+            throw new CommandFailedException("Nothing was imported: " + e.getMessage());
         }
         PrintWriter err = spec.commandLine().getErr();
         result.warnings().forEach(warning -> err.println("warning   " + warning));

@@ -4,7 +4,6 @@ import flare.admin.json.NodeStatus;
 import flare.cli.common.AdminConnection;
 import flare.cli.common.CommandFailedException;
 import flare.cli.common.CommandGroup;
-import flare.cli.common.ExitCode;
 import flare.cli.common.ProgressPoller;
 import flare.cli.common.Text;
 import flare.model.NodeState;
@@ -133,12 +132,12 @@ final class NodeCommand extends CommandGroup {
         NodeStatus node = Arrays.stream(nodes)
                 .filter(one -> one.id() == id)
                 .findFirst()
-                .orElseThrow(() -> new CommandFailedException(ExitCode.FAILURE, "Node " + id + " no longer exists."));
+                .orElseThrow(() -> new CommandFailedException("Node " + id + " no longer exists."));
         if (node.stuck() != null) {
-            throw new CommandFailedException(ExitCode.FAILURE, node.stuck());
+            throw new CommandFailedException(node.stuck());
         }
         if (node.copies() > 0 && node.state().equals("active")) {
-            throw new CommandFailedException(ExitCode.FAILURE, "Node " + id + " was reactivated.");
+            throw new CommandFailedException("Node " + id + " was reactivated.");
         }
         return node;
     }

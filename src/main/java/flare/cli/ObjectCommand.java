@@ -115,7 +115,6 @@ final class ObjectCommand extends CommandGroup {
                 page = pages.page(page.next());
                 if (page.internalVersion() != first.internalVersion()) {
                     throw new CommandFailedException(
-                            ExitCode.FAILURE,
                             "The object was overwritten while it was being listed. Run the command again.");
                 }
                 left = page.pieces().iterator();

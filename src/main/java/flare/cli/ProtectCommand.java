@@ -5,7 +5,6 @@ import flare.admin.json.RepairStatus;
 import flare.admin.json.Status;
 import flare.cli.common.AdminConnection;
 import flare.cli.common.CommandFailedException;
-import flare.cli.common.ExitCode;
 import flare.cli.common.ProgressPoller;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -61,8 +60,7 @@ final class ProtectCommand implements Runnable {
                 repair -> ProtectionLines.isDecided(repair.workers()) ? 0 : 1 + countRecodeBytes(poller),
                 repair -> ProtectionLines.describeWork(repair.workers()).orElse("checking the redundancy"));
         ProtectionLines.describeWork(decided.workers()).ifPresent(shortfall -> {
-            throw new CommandFailedException(
-                    ExitCode.FAILURE, "The store has less protection than a new one: " + shortfall + ".");
+            throw new CommandFailedException("The store has less protection than a new one: " + shortfall + ".");
         });
         poller.until(
                 LayoutChange.STATUS,
@@ -87,7 +85,6 @@ final class ProtectCommand implements Runnable {
         }
         if (cluster.wantedCopies() == 1) {
             throw new CommandFailedException(
-                    ExitCode.FAILURE,
                     "The store keeps one copy, because the server's settings have flare.copies = 1. Remove that setting and restart.");
         }
         // The nodes of the first directory are not listed disks, but share the file system of one.

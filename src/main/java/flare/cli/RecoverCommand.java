@@ -1,7 +1,6 @@
 package flare.cli;
 
 import flare.cli.common.CommandFailedException;
-import flare.cli.common.ExitCode;
 import flare.config.InvalidSettingException;
 import flare.config.UncheckedSettings;
 import flare.metadata.recovery.MetadataImport;
@@ -69,7 +68,7 @@ final class RecoverCommand implements Runnable {
             recordInDataDir(disks, out);
             printNextSteps(out);
         } catch (IOException e) {
-            throw new CommandFailedException(ExitCode.FAILURE, "Nothing was recovered: " + IoReason.of(e));
+            throw new CommandFailedException("Nothing was recovered: " + IoReason.of(e));
         } finally {
             out.flush();
         }
@@ -113,12 +112,10 @@ final class RecoverCommand implements Runnable {
         out.flush();
         recovery.check(Set.copyOf(lost));
         if (!confirmed) {
-            throw new CommandFailedException(
-                    ExitCode.FAILURE,
-                    "Nothing was changed. The majority of the voters " + recovery.voters()
-                            + " is lost. If you can bring"
-                            + " their disks back, do that instead, and nothing is lost. To continue from the surviving"
-                            + " peers, add --accept-data-loss. " + LOSS);
+            throw new CommandFailedException("Nothing was changed. The majority of the voters " + recovery.voters()
+                    + " is lost. If you can bring"
+                    + " their disks back, do that instead, and nothing is lost. To continue from the surviving"
+                    + " peers, add --accept-data-loss. " + LOSS);
         }
         StoppedDisks.Replaced replaced = recovery.run(Set.copyOf(lost), findRaftPort(out), Instant.now());
         replaced.warnings().stream().skip(warnings.size()).forEach(warning -> out.println("warning   " + warning));

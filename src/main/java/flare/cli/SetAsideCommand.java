@@ -1,7 +1,6 @@
 package flare.cli;
 
 import flare.cli.common.CommandFailedException;
-import flare.cli.common.ExitCode;
 import flare.metadata.recovery.StoppedDisks;
 import flare.util.io.IoReason;
 import java.io.IOException;
@@ -51,13 +50,11 @@ final class SetAsideCommand implements Runnable {
             } else if (confirmed) {
                 stopped.retireAll(retired -> out.println("retired   " + retired));
             } else {
-                throw new CommandFailedException(
-                        ExitCode.FAILURE,
-                        "Nothing was changed. The metadata in " + used
-                                + " may be newer than the restored metadata. To set it aside, add --confirm.");
+                throw new CommandFailedException("Nothing was changed. The metadata in " + used
+                        + " may be newer than the restored metadata. To set it aside, add --confirm.");
             }
         } catch (IOException e) {
-            throw new CommandFailedException(ExitCode.FAILURE, "Cannot set the metadata aside: " + IoReason.of(e));
+            throw new CommandFailedException("Cannot set the metadata aside: " + IoReason.of(e));
         } finally {
             out.flush();
         }

@@ -65,11 +65,9 @@ final class AdminClient {
             response.body().close();
             located = LocalToken.find(location.get(), target(path).getPort());
             if (located.isEmpty()) {
-                throw new CommandFailedException(
-                        ExitCode.FAILURE,
-                        "Missing or invalid admin token. The server has stored it in "
-                                + location.get().file()
-                                + ". Run the command as the server's user or with sudo, or set FLARE_ADMIN_TOKEN.");
+                throw new CommandFailedException("Missing or invalid admin token. The server has stored it in "
+                        + location.get().file()
+                        + ". Run the command as the server's user or with sudo, or set FLARE_ADMIN_TOKEN.");
             }
             response = exchange(client, path, request);
         }
@@ -165,7 +163,7 @@ final class AdminClient {
     }
 
     CommandFailedException notAdminApi() {
-        return new CommandFailedException(ExitCode.FAILURE, wrongPort(""));
+        return new CommandFailedException(wrongPort(""));
     }
 
     private String wrongPort(String detail) {

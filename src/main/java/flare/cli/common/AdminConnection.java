@@ -139,7 +139,7 @@ public final class AdminConnection {
         byte[] body = send(path, withBody(method, request).timeout(OPERATION_TIMEOUT));
         String error = read(body, ErrorBody.class).error();
         if (error != null) {
-            throw new CommandFailedException(ExitCode.FAILURE, error);
+            throw new CommandFailedException(error);
         }
         return body;
     }

@@ -6,6 +6,16 @@ public final class CommandFailedException extends RuntimeException {
     private final int exitStatus;
     private final boolean temporary;
 
+    /** Creates a failure with the exit code {@link ExitCode#FAILURE}. */
+    public CommandFailedException(String message) {
+        this(ExitCode.FAILURE, message);
+    }
+
+    public CommandFailedException(String message, Throwable cause) {
+        this(message);
+        initCause(cause);
+    }
+
     public CommandFailedException(int exitStatus, String message) {
         this(exitStatus, message, exitStatus == ExitCode.UNREACHABLE);
     }

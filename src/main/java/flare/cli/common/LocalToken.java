@@ -40,7 +40,7 @@ final class LocalToken {
         try {
             return SecretFile.read(file);
         } catch (IOException e) {
-            throw new CommandFailedException(ExitCode.FAILURE, SecretFile.explain(file, e));
+            throw new CommandFailedException(SecretFile.explain(file, e));
         }
     }
 }

@@ -49,7 +49,6 @@ public final class ProgressPoller {
                     lastProgressNanos = System.nanoTime();
                 } else if (System.nanoTime() - lastProgressNanos > STALL_TIMEOUT.toNanos()) {
                     throw new CommandFailedException(
-                            ExitCode.FAILURE,
                             "No progress for an hour (" + now.map(progress).orElse("no response")
                                     + "). Check 'flare status'. The work continues in the background.");
                 }
@@ -104,9 +103,6 @@ public final class ProgressPoller {
     }
 
     public static void pause(Duration time) {
-        Interrupts.sleep(
-                time,
-                e -> new CommandFailedException(
-                        ExitCode.FAILURE, "Interrupted. The work continues in the background."));
+        Interrupts.sleep(time, e -> new CommandFailedException("Interrupted. The work continues in the background."));
     }
 }

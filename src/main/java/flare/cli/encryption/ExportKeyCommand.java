@@ -112,6 +112,6 @@ final class ExportKeyCommand implements Runnable {
     }
 
     private static CommandFailedException failure(String reason) {
-        return new CommandFailedException(ExitCode.FAILURE, "Cannot export the key: " + reason + ".");
+        return new CommandFailedException("Cannot export the key: " + reason + ".");
     }
 }

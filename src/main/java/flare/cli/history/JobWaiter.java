@@ -93,8 +93,8 @@ final class JobWaiter {
         return list.jobs().stream()
                 .filter(job -> job.id() == id)
                 .findFirst()
-                .orElseThrow(() -> new CommandFailedException(
-                        ExitCode.FAILURE, "The job has ended, but later jobs have replaced its result."));
+                .orElseThrow(() ->
+                        new CommandFailedException("The job has ended, but later jobs have replaced its result."));
     }
 
     private static int exitCode(JobStatus job) {

@@ -37,13 +37,11 @@ final class KeyOptions {
                 .replaceFirst("\\*.*", "");
         boolean meansPrefix = prefix != null || typed.contains("*") || meant.endsWith("/");
         if (!meant.equals(typed) || (key != null && meansPrefix)) {
-            throw new CommandFailedException(
-                    ExitCode.FAILURE,
-                    "Nothing matched '" + Text.printable(typed) + "'. Keys are compared literally, without wildcards."
-                            + (meant.isEmpty()
-                                    ? ""
-                                    : " Did you mean" + HistoryText.option(meansPrefix ? "--prefix" : "--key", meant)
-                                            + "?"));
+            throw new CommandFailedException("Nothing matched '" + Text.printable(typed)
+                    + "'. Keys are compared literally, without wildcards."
+                    + (meant.isEmpty()
+                            ? ""
+                            : " Did you mean" + HistoryText.option(meansPrefix ? "--prefix" : "--key", meant) + "?"));
         }
     }
 }

@@ -3,6 +3,7 @@ package flare.cli.local;
 import com.fasterxml.jackson.core.JacksonException;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.SerializationFeature;
+import flare.cli.common.CommandFailedException;
 import flare.model.text.SyntaxErrors;
 import flare.util.io.DurableFiles;
 import flare.util.io.IoReason;
@@ -112,7 +113,7 @@ final class ClusterDirectory {
         try {
             return Optional.of(JSON.readValue(Files.readAllBytes(file), ClusterPlan.class));
         } catch (JacksonException e) {
-            throw new LocalClusterException(file + " is damaged: " + SyntaxErrors.json(e.getOriginalMessage()), e);
+            throw new CommandFailedException(file + " is damaged: " + SyntaxErrors.json(e.getOriginalMessage()), e);
         } catch (IOException e) {
             throw unusable(file, e);
         }
@@ -187,7 +188,7 @@ final class ClusterDirectory {
                     FileChannel.open(root.resolve("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
             if (tryLock(channel) == null) {
                 channel.close();
-                throw new LocalClusterException("Another 'flare cluster' command is running in " + root);
+                throw new CommandFailedException("Another 'flare cluster' command is running in " + root);
             }
             return new Lock(channel);
         } catch (IOException e) {
@@ -244,7 +245,7 @@ final class ClusterDirectory {
                 : real(parent).resolve(path.getName(path.getNameCount() - 1)).normalize();
     }
 
-    static LocalClusterException unusable(Path path, IOException e) {
-        return new LocalClusterException("Cannot use " + path + ": " + IoReason.of(e), e);
+    static CommandFailedException unusable(Path path, IOException e) {
+        return new CommandFailedException("Cannot use " + path + ": " + IoReason.of(e), e);
     }
 }

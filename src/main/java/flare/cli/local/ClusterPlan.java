@@ -1,6 +1,7 @@
 package flare.cli.local;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import flare.cli.common.CommandFailedException;
 import flare.cli.local.LocalNode.Role;
 import flare.model.text.Plurals;
 import java.net.URI;
@@ -76,7 +77,7 @@ public record ClusterPlan(
         between("--data", data, 1, MAX_NODES);
         between("--peers", peers, 1, Math.min(api, MAX_PEERS));
         if (peers % 2 == 0) {
-            throw new LocalClusterException("--peers " + peers + " is not allowed: expected an odd number, because "
+            throw new CommandFailedException("--peers " + peers + " is not allowed: expected an odd number, because "
                     + peers + " voters tolerate only as many failures as " + Plurals.count(peers - 1, "voter"));
         }
         between("--copies", copies, 1, data);
@@ -101,7 +102,7 @@ public record ClusterPlan(
                 api, data, peers, copies, port, heapMebibytes, settings, jvmOptions, network, tls, names);
         for (boolean isApi : new boolean[] {true, false}) {
             if (rest.nodes().stream().noneMatch(node -> node.isApi() == isApi)) {
-                throw new LocalClusterException(
+                throw new CommandFailedException(
                         "Cannot forget these nodes: no " + (isApi ? "API" : "data") + " node would be left");
             }
         }
@@ -156,7 +157,7 @@ public record ClusterPlan(
         return nodes().stream()
                 .filter(node -> node.name().equals(name))
                 .findFirst()
-                .orElseThrow(() -> new LocalClusterException(
+                .orElseThrow(() -> new CommandFailedException(
                         forgotten.contains(name)
                                 ? name + " was dropped from this cluster by 'flare cluster forget'"
                                 : "Unknown node " + name + ": this cluster has api-1 to api-" + api
@@ -169,17 +170,17 @@ public record ClusterPlan(
 
     private static void between(String option, int value, int min, int max) {
         if (value < min || value > max) {
-            throw new LocalClusterException(option + " " + value + " is not allowed: expected " + min + " to " + max);
+            throw new CommandFailedException(option + " " + value + " is not allowed: expected " + min + " to " + max);
         }
     }
 
     private static void checkKey(String key) {
         if (!key.matches(KEY)) {
-            throw new LocalClusterException("--set " + key
+            throw new CommandFailedException("--set " + key
                     + " is not allowed: expected a setting such as flare.chunk-size (see docs/settings.md)");
         }
         if (PLANNED.contains(key.replaceAll("\\.[0-9]+$", ""))) {
-            throw new LocalClusterException(
+            throw new CommandFailedException(
                     "--set " + key + " is not allowed: 'flare cluster up' sets it from its own options");
         }
     }

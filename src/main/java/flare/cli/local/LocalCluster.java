@@ -1,5 +1,6 @@
 package flare.cli.local;
 
+import flare.cli.common.CommandFailedException;
 import flare.config.AdminSettings;
 import flare.config.NodeSettings;
 import java.io.IOException;
@@ -61,7 +62,7 @@ public final class LocalCluster {
 
     /**
      * Creates or resumes the cluster in the directory and waits until all nodes are ready. Throws
-     * {@link LocalClusterException} if the cluster cannot start or a node does not become ready. In the latter case,
+     * {@link CommandFailedException} if the cluster cannot start or a node does not become ready. In the latter case,
      * the other nodes keep running.
      */
     public static LocalCluster up(Path root, Planner planner, Duration limit, Watcher watcher) {
@@ -76,7 +77,7 @@ public final class LocalCluster {
                     .toList();
             if (missing.size() < plan.nodes().size()
                     && existing.filter(plan::equals).isEmpty()) {
-                throw new LocalClusterException(
+                throw new CommandFailedException(
                         "Cannot change --set, --jvm or --heap while nodes are running. Stop them first with"
                                 + " 'flare cluster down --dir " + directory.root() + "'.");
             }
@@ -99,12 +100,12 @@ public final class LocalCluster {
         }
     }
 
-    /** Opens an existing cluster, running or not. Throws {@link LocalClusterException} if there is none. */
+    /** Opens an existing cluster, running or not. Throws {@link CommandFailedException} if there is none. */
     public static LocalCluster in(Path root) {
         ClusterDirectory directory = new ClusterDirectory(root);
         ClusterPlan plan = directory
                 .plan()
-                .orElseThrow(() -> new LocalClusterException("No cluster found in " + directory.root()
+                .orElseThrow(() -> new CommandFailedException("No cluster found in " + directory.root()
                         + ". Create one with 'flare cluster up --dir " + root + "', or choose another --dir."));
         return new LocalCluster(directory, plan);
     }
@@ -131,7 +132,7 @@ public final class LocalCluster {
             nodes.forEach(node -> requireRunning(node, true));
             for (LocalNode node : nodes) {
                 if (!process(node).kill(KILL_LIMIT)) {
-                    throw new LocalClusterException(node + " did not exit within " + KILL_LIMIT.toSeconds() + " s");
+                    throw new CommandFailedException(node + " did not exit within " + KILL_LIMIT.toSeconds() + " s");
                 }
             }
         });
@@ -156,7 +157,7 @@ public final class LocalCluster {
         change(names, nodes -> {
             for (LocalNode node : nodes) {
                 if (process(node).running().isPresent()) {
-                    throw new LocalClusterException(
+                    throw new CommandFailedException(
                             node + " is running. Remove it from the cluster first ('flare raft remove' or 'flare "
                                     + "node remove'), then stop it with 'flare cluster kill " + node + " --dir "
                                     + directory.root() + "'.");
@@ -215,7 +216,7 @@ public final class LocalCluster {
 
     private void requireRunning(LocalNode node, boolean running) {
         if (process(node).running().isPresent() != running) {
-            throw new LocalClusterException(node + (running ? " is not running" : " is already running"));
+            throw new CommandFailedException(node + (running ? " is not running" : " is already running"));
         }
     }
 
@@ -283,7 +284,7 @@ public final class LocalCluster {
         if (node.role() == LocalNode.Role.PEER
                 && Files.exists(directory.ready(node))
                 && !Files.exists(directory.identity(node))) {
-            throw new LocalClusterException(
+            throw new CommandFailedException(
                     node + " has run before but has lost its metadata: " + directory.identity(node)
                             + " is missing. The node cannot vote safely with an empty directory. Restore the "
                             + "directory, or continue without the node by running 'flare cluster forget " + node
@@ -292,16 +293,16 @@ public final class LocalCluster {
         }
     }
 
-    private LocalClusterException notStopped(LocalNode node, Duration limit) {
+    private CommandFailedException notStopped(LocalNode node, Duration limit) {
         String place = " --dir " + directory.root();
-        return new LocalClusterException(node + " did not stop within " + limit.toSeconds() + " s"
+        return new CommandFailedException(node + " did not stop within " + limit.toSeconds() + " s"
                 + (node.isApi() ? ", and the data nodes are still running" : "") + ". Check its log, "
                 + directory.log(node) + ". Kill it with 'flare cluster kill " + node + place
                 + "', then stop the others with 'flare cluster down" + place + "'.");
     }
 
-    private LocalClusterException notReady(LocalNode node, long logOffset, String what) {
-        return new LocalClusterException(node + " " + what
+    private CommandFailedException notReady(LocalNode node, long logOffset, String what) {
+        return new CommandFailedException(node + " " + what
                 + ". The other nodes were not stopped. If this node was removed from the cluster, exclude it with "
                 + "'flare cluster forget " + node + " --dir " + directory.root() + "'. Its log, " + directory.log(node)
                 + ", ends with:\n"

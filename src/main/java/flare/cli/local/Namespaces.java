@@ -1,5 +1,6 @@
 package flare.cli.local;
 
+import flare.cli.common.CommandFailedException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -30,18 +31,18 @@ final class Namespaces {
         this.network = plan.network();
     }
 
-    /** Throws {@link LocalClusterException} if network namespaces cannot be created on this host. */
+    /** Throws {@link CommandFailedException} if network namespaces cannot be created on this host. */
     void requireAllowed() {
         if (!network.separatesNodes()) {
             return;
         }
         if (!"root".equals(System.getProperty("user.name"))) {
-            throw new LocalClusterException("--netns requires root privileges to create network namespaces");
+            throw new CommandFailedException("--netns requires root privileges to create network namespaces");
         }
         try {
             run(List.of("ip", "netns", "list"));
-        } catch (LocalClusterException e) {
-            throw new LocalClusterException(
+        } catch (CommandFailedException e) {
+            throw new CommandFailedException(
                     "--netns requires the ip command (iproute2) and a kernel with network namespaces: "
                             + e.getMessage());
         }
@@ -111,13 +112,13 @@ final class Namespaces {
                     new ProcessBuilder(command).redirectErrorStream(true).start();
             String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
             if (process.waitFor() != 0) {
-                throw new LocalClusterException("'" + String.join(" ", command) + "' failed: " + output);
+                throw new CommandFailedException("'" + String.join(" ", command) + "' failed: " + output);
             }
         } catch (IOException e) {
-            throw new LocalClusterException("'" + String.join(" ", command) + "' failed: " + e.getMessage(), e);
+            throw new CommandFailedException("'" + String.join(" ", command) + "' failed: " + e.getMessage(), e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new LocalClusterException("Interrupted", e);
+            throw new CommandFailedException("Interrupted", e);
         }
     }
 }

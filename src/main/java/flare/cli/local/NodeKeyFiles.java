@@ -1,5 +1,6 @@
 package flare.cli.local;
 
+import flare.cli.common.CommandFailedException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -69,13 +70,13 @@ final class NodeKeyFiles {
         try {
             if (!process.waitFor(LIMIT_SECONDS, TimeUnit.SECONDS) || process.exitValue() != 0) {
                 process.destroyForcibly();
-                throw new LocalClusterException("Cannot create the certificate for " + alias + ": "
+                throw new CommandFailedException("Cannot create the certificate for " + alias + ": "
                         + Files.readString(output).strip());
             }
         } catch (InterruptedException e) {
             process.destroyForcibly();
             Thread.currentThread().interrupt();
-            throw new LocalClusterException("Interrupted", e);
+            throw new CommandFailedException("Interrupted", e);
         }
     }
 

@@ -1,5 +1,6 @@
 package flare.cli.local;
 
+import flare.cli.common.CommandFailedException;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
@@ -82,7 +83,7 @@ final class NodeProcess {
         try {
             Files.writeString(directory.pid(node), builder.start().pid() + "\n");
         } catch (IOException e) {
-            throw new LocalClusterException("Cannot start " + node + ": " + e.getMessage(), e);
+            throw new CommandFailedException("Cannot start " + node + ": " + e.getMessage(), e);
         }
     }
 
@@ -122,7 +123,7 @@ final class NodeProcess {
             TimeUnit.MILLISECONDS.sleep(POLL.toMillis());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new LocalClusterException("Interrupted", e);
+            throw new CommandFailedException("Interrupted", e);
         }
     }
 

@@ -1,5 +1,6 @@
 package flare.cli.local;
 
+import flare.cli.common.CommandFailedException;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -22,7 +23,7 @@ final class PortCheck {
             });
         }
         if (!taken.isEmpty()) {
-            throw new LocalClusterException("Nothing was started: " + (taken.size() == 1 ? "port " : "ports ")
+            throw new CommandFailedException("Nothing was started: " + (taken.size() == 1 ? "port " : "ports ")
                     + String.join(", ", taken) + (taken.size() == 1 ? " is" : " are")
                     + " in use by other programs. Stop them, or create a cluster in another directory with a "
                     + "different --port.");

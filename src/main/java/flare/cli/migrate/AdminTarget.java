@@ -11,7 +11,6 @@ import flare.admin.json.target.TargetStatus;
 import flare.admin.json.user.UserImportRequest;
 import flare.cli.common.AdminConnection;
 import flare.cli.common.CommandFailedException;
-import flare.cli.common.ExitCode;
 import flare.cli.common.Text;
 import flare.cli.user.UserImport;
 import flare.model.Fault;
@@ -46,10 +45,8 @@ final class AdminTarget implements TargetAdmin {
     void requireMetadata() {
         Status status = server.fetch("/admin/status", Status.class);
         if (status.cluster() == null) {
-            throw new CommandFailedException(
-                    ExitCode.FAILURE,
-                    "The server at " + server.url() + " is not ready: "
-                            + Objects.requireNonNullElse(status.problem(), "it cannot read the metadata"));
+            throw new CommandFailedException("The server at " + server.url() + " is not ready: "
+                    + Objects.requireNonNullElse(status.problem(), "it cannot read the metadata"));
         }
     }
 

@@ -211,7 +211,7 @@ public final class ImportCommand implements Callable<Integer> {
             return 0;
         } catch (ImportRejectedException e) {
             String problems = ReportPrinter.printable(String.valueOf(e.getMessage()), "\n  ");
-            throw new CommandFailedException(ExitCode.FAILURE, "Nothing was imported.\n  " + problems);
+            throw new CommandFailedException("Nothing was imported.\n  " + problems);
         } catch (RemoteException | InvalidListingException | CommandFailedException e) {
             boolean isUnreachable = e instanceof RemoteException remote && remote.isTransient();
             int ownStatus = e instanceof CommandFailedException failed ? failed.exitStatus() : ExitCode.FAILURE;

@@ -1,7 +1,6 @@
 package flare.cli.migrate;
 
 import flare.cli.common.CommandFailedException;
-import flare.cli.common.ExitCode;
 import flare.util.Json;
 import flare.util.io.IoReason;
 import java.io.IOException;
@@ -52,6 +51,6 @@ final class ReportFile implements AutoCloseable {
     }
 
     private static CommandFailedException failure(@Nullable Path path, IOException cause) {
-        return new CommandFailedException(ExitCode.FAILURE, "Cannot write " + path + ": " + IoReason.of(cause) + ".");
+        return new CommandFailedException("Cannot write " + path + ": " + IoReason.of(cause) + ".");
     }
 }

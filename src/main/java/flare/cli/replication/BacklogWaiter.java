@@ -3,7 +3,6 @@ package flare.cli.replication;
 import flare.admin.json.ReplicationReport;
 import flare.cli.common.AdminConnection;
 import flare.cli.common.CommandFailedException;
-import flare.cli.common.ExitCode;
 import flare.cli.common.ProgressLine;
 import flare.cli.common.Text;
 import flare.util.Interrupts;
@@ -157,6 +156,6 @@ final class BacklogWaiter {
     }
 
     private static CommandFailedException failure(String message) {
-        return new CommandFailedException(ExitCode.FAILURE, message);
+        return new CommandFailedException(message);
     }
 }

@@ -74,8 +74,7 @@ record ComparisonRunner(AdminConnection server, PrintWriter terminal, boolean co
                     ExitCode.UNREACHABLE,
                     "The connection to " + server.url() + " broke during the comparison: " + e.getMessage());
         }
-        throw new CommandFailedException(
-                ExitCode.FAILURE, "The server ended its response early. Check its log and try again.");
+        throw new CommandFailedException("The server ended its response early. Check its log and try again.");
     }
 
     private static void print(ReplicationReport.Entry entry, ReplicationComparison result, PrintWriter out) {

@@ -74,7 +74,7 @@ public final class ReplicationCommand extends CommandGroup {
         ReplicationReport requireStatus(AdminConnection server) {
             ReplicationReport report = server.fetch(statusPath(), ReplicationReport.class);
             if (report.destinations().isEmpty()) {
-                throw new CommandFailedException(ExitCode.FAILURE, StatusPrinter.NOTHING_REPLICATED);
+                throw new CommandFailedException(StatusPrinter.NOTHING_REPLICATED);
             }
             return report;
         }
@@ -185,16 +185,12 @@ public final class ReplicationCommand extends CommandGroup {
     /** Throws if the destination may lack versions although nothing is waiting to be sent. */
     private static void requireComplete(ReplicationReport.Entry entry, boolean ignoreReplicas) {
         if (entry.rules().stream().noneMatch(ReplicationReport.Rule::enabled)) {
-            throw new CommandFailedException(
-                    ExitCode.FAILURE,
-                    "All rules of " + entry.describe()
-                            + " are disabled, so nothing is replicated. Remove them, or enable them and then run 'flare replication resync "
-                            + entry.bucket() + "'.");
+            throw new CommandFailedException("All rules of " + entry.describe()
+                    + " are disabled, so nothing is replicated. Remove them, or enable them and then run 'flare replication resync "
+                    + entry.bucket() + "'.");
         } else if (!ignoreReplicas && entry.lacksReplicas()) {
-            throw new CommandFailedException(
-                    ExitCode.FAILURE,
-                    "The copy is incomplete, because replicas were left out. " + entry.adviseResync()
-                            + ", or add --ignore-replicas.");
+            throw new CommandFailedException("The copy is incomplete, because replicas were left out. "
+                    + entry.adviseResync() + ", or add --ignore-replicas.");
         }
     }
 

@@ -7,7 +7,6 @@ import flare.admin.json.user.UserImportResult.Kind;
 import flare.cli.common.AdminConnection;
 import flare.cli.common.AdminConnection.Body;
 import flare.cli.common.CommandFailedException;
-import flare.cli.common.ExitCode;
 import flare.cli.common.Text;
 import java.io.PrintWriter;
 import java.util.List;
@@ -22,7 +21,6 @@ public final class UserImport {
         byte[] export = request.export();
         if (export != null && export.length > UserImportRequest.MAX_EXPORT_BYTES) {
             throw new CommandFailedException(
-                    ExitCode.FAILURE,
                     "The export is larger than " + Text.bytes(UserImportRequest.MAX_EXPORT_BYTES)
                             + ", which is the limit. Check that it is the zip file of 'mc admin cluster iam export'.");
         }

@@ -67,7 +67,6 @@ final class UserImportCommand implements Callable<Integer> {
     public Integer call() {
         if (!allowHttp && !AdminConnection.isPrivate(server.url())) {
             throw new CommandFailedException(
-                    ExitCode.FAILURE,
                     "Nothing was imported, because all secret keys would be sent to " + server.url() + " without TLS."
                             + " Run the command on the server, use HTTPS, or add --allow-http if you trust the network.");
         }
@@ -87,10 +86,8 @@ final class UserImportCommand implements Callable<Integer> {
                 return in.readNBytes(limit);
             }
         } catch (IOException e) {
-            throw new CommandFailedException(
-                    ExitCode.FAILURE,
-                    "Cannot read " + file + ": " + IoReason.of(e)
-                            + ". Give the zip file that 'mc admin cluster iam export' writes.");
+            throw new CommandFailedException("Cannot read " + file + ": " + IoReason.of(e)
+                    + ". Give the zip file that 'mc admin cluster iam export' writes.");
         }
     }
 }

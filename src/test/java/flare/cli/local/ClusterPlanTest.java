@@ -3,6 +3,7 @@ package flare.cli.local;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import flare.cli.common.CommandFailedException;
 import flare.config.Settings;
 import flare.http.tls.NodeCertificate;
 import java.net.URI;
@@ -130,7 +131,7 @@ class ClusterPlanTest {
     })
     void rejectsInvalidOptions(int api, int data, int peers, int copies, int port, String named) {
         assertThatThrownBy(() -> plan(api, data, peers, copies, port))
-                .isInstanceOf(LocalClusterException.class)
+                .isInstanceOf(CommandFailedException.class)
                 .hasMessageStartingWith(named + " is not allowed");
     }
 
@@ -141,7 +142,7 @@ class ClusterPlanTest {
     void rejectsInvalidAndDerivedSettings(String key) {
         assertThatThrownBy(() -> new ClusterPlan(
                         1, 1, 1, 1, 8000, 256, Map.of(key, "1"), List.of(), Network.LOOPBACK, false, Set.of()))
-                .isInstanceOf(LocalClusterException.class)
+                .isInstanceOf(CommandFailedException.class)
                 .hasMessageContaining("--set " + key + " is not allowed");
     }
 
