@@ -71,9 +71,7 @@ final class BucketSettingCommands {
             if (document == null) {
                 throw new CommandFailedException("Bucket " + bucket + " has no " + name + " setting.");
             }
-            PrintWriter out = spec.commandLine().getOut();
-            out.println(document);
-            out.flush();
+            server.out().println(document);
         }
     }
 

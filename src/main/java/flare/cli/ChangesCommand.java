@@ -11,13 +11,10 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.concurrent.Callable;
 import java.util.function.Function;
-import java.util.regex.Pattern;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 @Command(
         name = "changes",
@@ -36,10 +33,6 @@ final class ChangesCommand implements Callable<Integer> {
 
     private static final int WAIT_SECONDS = 20;
     private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
-    private static final Pattern CONTROL_CHARACTER = Pattern.compile("\\p{Cc}");
-
-    @Spec
-    private CommandSpec spec;
 
     @Mixin
     private AdminConnection server;
@@ -72,7 +65,7 @@ final class ChangesCommand implements Callable<Integer> {
         FeedPage page = feed.apply(path(after, 0));
         while (print(page)) {
             if (!follow && !page.hasMore()) {
-                report("Continue with --after " + page.cursor());
+                server.err().println("Continue with --after " + page.cursor());
                 return 0;
             }
             page = follow ? awaitPage(feed, page.cursor()) : feed.apply(path(page.cursor(), 0));
@@ -90,7 +83,7 @@ final class ChangesCommand implements Callable<Integer> {
                     throw e;
                 }
                 if (!reported) {
-                    report("flare: Retrying until the server responds. " + e.getMessage());
+                    server.err().println("flare: Retrying until the server responds. " + e.getMessage());
                     reported = true;
                 }
                 Thread.sleep(RETRY_DELAY.toMillis());
@@ -105,7 +98,7 @@ final class ChangesCommand implements Callable<Integer> {
 
     /** Returns false if the output is closed, as after {@code | head}. */
     private boolean print(FeedPage page) {
-        PrintWriter out = spec.commandLine().getOut();
+        PrintWriter out = server.out();
         for (FeedPage.Entry change : page.changes()) {
             out.println(server.json() ? new String(Json.bytes(change), StandardCharsets.UTF_8) : describe(change));
         }
@@ -114,23 +107,12 @@ final class ChangesCommand implements Callable<Integer> {
     }
 
     private static String describe(FeedPage.Entry change) {
-        // Escape control characters, so that a key cannot add lines to the output or control the terminal.
-        String key = CONTROL_CHARACTER
-                .matcher(change.key())
-                .replaceAll(
-                        match -> String.format("\\\\x%02x", (int) match.group().charAt(0)));
         return String.format(
                 "%s  %-25s %10s  %s%s",
                 change.time(),
                 change.type(),
                 change.deleteMarker() ? "-" : Text.bytes(change.size()),
-                key,
+                Text.printable(change.key()),
                 change.versionId() == null ? "" : "  (version " + change.versionId() + ")");
-    }
-
-    private void report(String message) {
-        PrintWriter err = spec.commandLine().getErr();
-        err.println(message);
-        err.flush();
     }
 }

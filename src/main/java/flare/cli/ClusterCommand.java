@@ -307,7 +307,6 @@ final class ClusterCommand extends CommandGroup {
             api.ifPresent(node ->
                     out.println("To use 'flare status' and other commands, run: export FLARE_ADMIN=" + node.admin()));
         }
-        out.flush();
         return nodes.stream().allMatch(NodeReport::isReady) ? 0 : ExitCode.FAILURE;
     }
 

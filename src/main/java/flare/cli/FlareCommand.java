@@ -199,7 +199,6 @@ public final class FlareCommand implements Runnable {
         err.println("flare: " + UsageErrors.describe(error));
         UnmatchedArgumentException.printSuggestions(error, err);
         err.println("Try '" + command.getCommandSpec().qualifiedName() + " --help'.");
-        err.flush();
         return ExitCode.USAGE;
     }
 

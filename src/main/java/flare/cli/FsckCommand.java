@@ -105,11 +105,9 @@ final class FsckCommand implements Callable<Integer> {
     /** Returns the last line of the response, with the damaged objects of all lines. */
     private byte[] readResult() throws IOException {
         Set<Damaged> damaged = new LinkedHashSet<>();
-        PrintWriter terminal = spec.commandLine().getErr();
         try (BufferedReader lines = new BufferedReader(new InputStreamReader(
                         server.stream("POST", repair ? DISKS + "/repair" : DISKS), StandardCharsets.UTF_8));
-                ProgressLine progress =
-                        new ProgressLine(terminal, "Comparing", !server.json() && ProgressLine.onTerminal())) {
+                ProgressLine progress = server.progressLine("Comparing")) {
             for (String line = next(lines); line != null; line = next(lines)) {
                 byte[] json = line.getBytes(StandardCharsets.UTF_8);
                 DiskReport soFar = server.read(json, DiskReport.class);

@@ -7,7 +7,6 @@ import flare.cli.common.AdminConnection;
 import flare.cli.common.CommandFailedException;
 import flare.cli.common.ProgressPoller;
 import flare.cli.common.Text;
-import java.io.PrintWriter;
 
 /** Carries out a {@link LayoutPlan} through the admin API, and waits for the data to move. */
 final class LayoutChange {
@@ -16,9 +15,9 @@ final class LayoutChange {
     private final AdminConnection server;
     private final ProgressPoller poller;
 
-    LayoutChange(AdminConnection server, PrintWriter terminal) {
+    LayoutChange(AdminConnection server) {
         this.server = server;
-        this.poller = new ProgressPoller(server, terminal);
+        this.poller = new ProgressPoller(server);
     }
 
     void run(LayoutPlan plan) {

@@ -85,15 +85,15 @@ final class MachineCommand extends CommandGroup {
         steps.add("remove the Raft peers of " + machine + " once you have stopped its server");
         server.show(steps, (all, out) -> out.println("Plan: " + String.join("; ", all) + "."));
         if (!dryRun) {
-            new LayoutChange(server, spec.commandLine().getErr()).run(plan);
+            new LayoutChange(server).run(plan);
             removePeers(server, machine);
             server.printText(out -> out.println(machine
                     + " is retired. Take it off the list of peers on the other machines, and do not start it again."));
         }
     }
 
-    private void removePeers(AdminConnection server, String machine) {
-        ProgressPoller poller = new ProgressPoller(server, spec.commandLine().getErr());
+    private static void removePeers(AdminConnection server, String machine) {
+        ProgressPoller poller = new ProgressPoller(server);
         // Check again, because moving the data may have taken days.
         poller.until(
                 RAFT,

@@ -14,7 +14,6 @@ import flare.metadata.backup.BackupException;
 import flare.metadata.backup.BackupReader;
 import flare.metadata.backup.BackupReport;
 import flare.metadata.recovery.OfflineExport;
-import flare.model.text.Durations;
 import flare.util.io.IoReason;
 import java.io.FileDescriptor;
 import java.io.FileInputStream;
@@ -24,13 +23,10 @@ import java.io.InputStream;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.time.Instant;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -106,26 +102,20 @@ final class MetadataCommand extends CommandGroup {
                     Path directory,
             @Parameters(paramLabel = "FILE", description = "Output file, or - for standard output.") String file) {
         boolean standard = file.equals(STDIO);
-        CommandSpec command = subcommand("export");
         BackupReport report;
-        try (ProgressLine progress = new ProgressLine(
-                command.commandLine().getErr(), "Exporting", !server.json() && ProgressLine.onTerminal())) {
+        try (ProgressLine progress = server.progressLine("Exporting")) {
             Source source = () -> server.stream("GET", EXPORT);
             report = directory != null
-                    ? exportStopped(
-                            directory, file, progress, command.commandLine().getErr())
+                    ? exportStopped(directory, file, progress, server.err())
                     : export(source, file, progress);
         }
-        PrintWriter out = standard
-                ? command.commandLine().getErr()
-                : command.commandLine().getOut();
+        PrintWriter out = standard ? server.err() : server.out();
         print(out, server.json(), report, standard ? "The backup" : file);
         if (!server.json() && directory == null && hasEncrypted(server)) {
             out.println("keys      Encrypted objects also need the static key or an API node's"
                     + " encryption-key file, which is not " + "in the backup.");
             out.println("          Store a copy of it safely, apart from the backup. Encrypted objects "
                     + "are lost without it.");
-            out.flush();
         }
     }
 
@@ -171,15 +161,15 @@ final class MetadataCommand extends CommandGroup {
                     .downtimeSeconds();
             throw new CommandFailedException(
                     ExitCode.USAGE,
-                    "This counts " + Durations.format(Duration.ofSeconds(seconds))
+                    "This counts " + Text.duration(seconds)
                             + " of downtime and clock corrections toward expiry, which can end locks and delete objects and history at once."
                             + " Add --yes if that much time has really passed.");
         }
         server.post(
                 path,
                 TimeConfirmation.class,
-                (confirmed, out) -> out.println("Downtime that now counts toward expiry: "
-                        + Durations.format(Duration.ofSeconds(confirmed.downtimeSeconds())) + "."));
+                (confirmed, out) -> out.println(
+                        "Downtime that now counts toward expiry: " + Text.duration(confirmed.downtimeSeconds()) + "."));
     }
 
     private static boolean hasEncrypted(AdminConnection server) {
@@ -196,10 +186,9 @@ final class MetadataCommand extends CommandGroup {
     void verify(
             @Option(names = "--json", description = "Print the output as JSON.") boolean json,
             @Parameters(paramLabel = "FILE", description = "Backup file, or - for standard input.") String file) {
-        CommandSpec command = subcommand("verify");
         try (InputStream in =
                 file.equals(STDIO) ? new FileInputStream(FileDescriptor.in) : Files.newInputStream(Path.of(file))) {
-            print(command.commandLine().getOut(), json, BackupReader.read(in, BackupReader.DISCARD), file);
+            print(spec.commandLine().getOut(), json, BackupReader.read(in, BackupReader.DISCARD), file);
         } catch (BackupException e) {
             throw new CommandFailedException(file + ": " + e.getMessage());
         } catch (IOException e) {
@@ -222,8 +211,6 @@ final class MetadataCommand extends CommandGroup {
                         directory, parent, Instant.now(), warning -> err.println("warning   " + warning));
             } catch (IOException e) {
                 throw new CommandFailedException("Nothing was exported: " + IoReason.of(e));
-            } finally {
-                err.flush();
             }
         };
         return export(source, file, progress);
@@ -269,10 +256,5 @@ final class MetadataCommand extends CommandGroup {
             out.println("state     up to log entry " + summary.index() + " of term " + summary.term());
             out.println("created   " + summary.taken() + " by Flare " + summary.version());
         }
-        out.flush();
-    }
-
-    private CommandSpec subcommand(String name) {
-        return Objects.requireNonNull(spec.subcommands().get(name)).getCommandSpec();
     }
 }

@@ -131,7 +131,6 @@ final class MetadataImportCommand implements Runnable {
         }
         PrintWriter err = spec.commandLine().getErr();
         result.warnings().forEach(warning -> err.println("warning   " + warning));
-        err.flush();
         print(out, result);
     }
 
@@ -165,6 +164,5 @@ final class MetadataImportCommand implements Runnable {
             RecoverCommand.printMissingData(imported, out);
             RecoverCommand.printNextSteps(out);
         }
-        out.flush();
     }
 }

@@ -117,7 +117,7 @@ final class NodeCommand extends CommandGroup {
                     boolean wait) {
         if (wait) {
             server.sendQuietly("POST", path(id, NodeState.DRAINING, force));
-            new ProgressPoller(server, spec.commandLine().getErr())
+            new ProgressPoller(server)
                     .until(
                             "/admin/nodes",
                             NodeStatus[].class,

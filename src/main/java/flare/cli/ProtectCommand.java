@@ -8,9 +8,7 @@ import flare.cli.common.CommandFailedException;
 import flare.cli.common.ProgressPoller;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 @Command(
         name = "protect",
@@ -28,9 +26,6 @@ import picocli.CommandLine.Spec;
 final class ProtectCommand implements Runnable {
     private static final String REPAIR = "/admin/repair";
 
-    @Spec
-    private CommandSpec spec;
-
     @Mixin
     private AdminConnection server;
 
@@ -45,7 +40,7 @@ final class ProtectCommand implements Runnable {
                     "First restart the server with several disks, as in 'flare server /mnt/disk{1...6}' (docs/growing.md).");
         }
         if (!dryRun) {
-            awaitProtection(new ProgressPoller(server, spec.commandLine().getErr()));
+            awaitProtection(new ProgressPoller(server));
         }
         RepairStatus repair = server.fetch(REPAIR, RepairStatus.class);
         server.show(ProtectionLines.describeWork(repair.workers()).stream().toList(), (steps, out) -> {

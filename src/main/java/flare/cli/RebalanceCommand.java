@@ -47,7 +47,7 @@ final class RebalanceCommand extends CommandGroup {
             return 0;
         }
         server.sendQuietly("POST", PATH + "/start");
-        await(new ProgressPoller(server, spec.commandLine().getErr()));
+        await(new ProgressPoller(server));
         RebalanceReport ended = server.get(PATH, RebalanceReport.class, RebalanceCommand::print);
         return ended.state() == State.BALANCED ? 0 : ExitCode.FAILURE;
     }

@@ -56,7 +56,7 @@ final class RecodeCommand extends CommandGroup {
             return 0;
         }
         server.sendQuietly("POST", PATH + "/start");
-        await(new ProgressPoller(server, spec.commandLine().getErr()));
+        await(new ProgressPoller(server));
         RecodeStatus ended = server.get(PATH, RecodeStatus.class, RecodeCommand::print);
         return ended.state().equals("done") && ended.skippedBlobs() == 0 ? 0 : ExitCode.FAILURE;
     }

@@ -69,8 +69,6 @@ final class RecoverCommand implements Runnable {
             printNextSteps(out);
         } catch (IOException e) {
             throw new CommandFailedException("Nothing was recovered: " + IoReason.of(e));
-        } finally {
-            out.flush();
         }
     }
 
@@ -109,7 +107,6 @@ final class RecoverCommand implements Runnable {
                     + ", up to " + peer.last()
                     + peer.damage().map(damage -> "; damaged: " + damage).orElse(""));
         }
-        out.flush();
         recovery.check(Set.copyOf(lost));
         if (!confirmed) {
             throw new CommandFailedException("Nothing was changed. The majority of the voters " + recovery.voters()

@@ -49,7 +49,7 @@ final class ScrubCommand extends CommandGroup {
             return 0;
         }
         server.sendQuietly("POST", PATH + "/start");
-        new ProgressPoller(server, spec.commandLine().getErr())
+        new ProgressPoller(server)
                 .until(
                         PATH,
                         ScrubReport.class,

@@ -55,8 +55,6 @@ final class SetAsideCommand implements Runnable {
             }
         } catch (IOException e) {
             throw new CommandFailedException("Cannot set the metadata aside: " + IoReason.of(e));
-        } finally {
-            out.flush();
         }
     }
 }

@@ -54,9 +54,7 @@ final class SpaceCommand implements Runnable {
 
     /** Returns the one-line summary for {@code flare status}. */
     static String line(SpaceTotals space) {
-        SpaceTotals.Stored stored = space.stored();
-        long bytes = stored.objectBytes() + stored.olderBytes() + stored.uploadBytes();
-        return (space.counted() ? Text.bytes(bytes) + " stored" : "usage is being counted") + ", "
+        return (space.counted() ? Text.bytes(space.stored().bytes()) + " stored" : "usage is being counted") + ", "
                 + Text.bytes(space.raw().copyBytes()) + " on data nodes; "
                 + Text.bytes(space.room().freeBytes()) + " available; "
                 + Text.bytes(space.raw().freedBytes() + space.raw().trashBytes()) + " being reclaimed";

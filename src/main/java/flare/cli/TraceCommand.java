@@ -161,7 +161,6 @@ final class TraceCommand implements Callable<Integer> {
             err.println("flare: Dropped " + Text.count(page.dropped(), "request") + " of " + page.machine()
                     + ". Use a filter, or read faster.");
         }
-        err.flush();
     }
 
     private String format(JsonNode record) {

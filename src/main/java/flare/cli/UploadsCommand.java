@@ -101,9 +101,8 @@ final class UploadsCommand extends CommandGroup {
         server.post(
                 "/admin/uploads/abort?" + String.join("&", query),
                 AbortedUploads.class,
-                (result, out) ->
-                        out.println("Aborted " + result.aborted() + (result.aborted() == 1 ? " upload." : " uploads.")
-                                + (result.more() ? " More remain; run the command again." : "")));
+                (result, out) -> out.println("Aborted " + Text.count(result.aborted(), "upload") + "."
+                        + (result.more() ? " More remain; run the command again." : "")));
     }
 
     private List<String> query(@Nullable String bucket, @Nullable String olderThan) {

@@ -1,7 +1,6 @@
 package flare.cli;
 
 import flare.telemetry.BuildInfo;
-import java.io.PrintWriter;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
@@ -15,8 +14,6 @@ final class VersionCommand implements Runnable {
 
     @Override
     public void run() {
-        PrintWriter out = spec.commandLine().getOut();
-        out.println("flare " + BuildInfo.version() + ", Java " + Runtime.version());
-        out.flush();
+        spec.commandLine().getOut().println("flare " + BuildInfo.version() + ", Java " + Runtime.version());
     }
 }

@@ -86,7 +86,7 @@ public final class AdminConnection {
 
     /** Sends a GET request and prints the response as text or JSON. */
     public <T> T get(String path, Class<T> type, Printer<T> printer) {
-        return show(send(path, HttpRequest.newBuilder().GET().timeout(REQUEST_TIMEOUT)), type, printer);
+        return show(fetch(path), type, printer);
     }
 
     /** Sends a GET request and returns the raw JSON without printing it. */
@@ -114,7 +114,7 @@ public final class AdminConnection {
     }
 
     public <T> T post(String path, Class<T> type, Printer<T> printer) {
-        return show(post(path), type, printer);
+        return show(send(path, withBody("POST", Body.EMPTY).timeout(OPERATION_TIMEOUT)), type, printer);
     }
 
     /**
@@ -144,10 +144,6 @@ public final class AdminConnection {
         return body;
     }
 
-    private byte[] post(String path) {
-        return send(path, HttpRequest.newBuilder().POST(BodyPublishers.noBody()).timeout(OPERATION_TIMEOUT));
-    }
-
     /** Sends a request with any method and an optional JSON body, and prints the response. */
     public <T> T request(String method, String path, Body body, Class<T> type, Printer<T> printer) {
         return show(send(path, withBody(method, body).timeout(REQUEST_TIMEOUT)), type, printer);
@@ -169,64 +165,48 @@ public final class AdminConnection {
 
     /** Sends a request and prints nothing unless it fails. */
     public void sendQuietly(String method, String path) {
-        send(
-                path,
-                HttpRequest.newBuilder().method(method, BodyPublishers.noBody()).timeout(REQUEST_TIMEOUT));
+        send(path, withBody(method, Body.EMPTY).timeout(REQUEST_TIMEOUT));
     }
 
     public void printText(Consumer<PrintWriter> text) {
         if (!json) {
-            PrintWriter out = command.commandLine().getOut();
-            text.accept(out);
-            out.flush();
+            text.accept(out());
         }
     }
 
     public void printToErrorIfJson(String text) {
         if (json) {
-            PrintWriter err = command.commandLine().getErr();
-            err.println("flare: " + text);
-            err.flush();
+            err().println("flare: " + text);
         }
     }
 
     public void printDocument(String path) {
-        PrintWriter out = command.commandLine().getOut();
-        Text.json(out, send(path, HttpRequest.newBuilder().GET().timeout(REQUEST_TIMEOUT)));
-        out.flush();
+        Text.json(out(), fetch(path));
     }
 
     /** Prints a response that has already been received. */
     public <T> T show(byte[] body, Class<T> type, Printer<T> printer) {
         T read = read(body, type);
-        PrintWriter out = command.commandLine().getOut();
         if (json) {
-            Text.json(out, body);
+            Text.json(out(), body);
         } else {
-            printer.print(read, out);
+            printer.print(read, out());
         }
-        out.flush();
         return read;
     }
 
     /** Prints a value that was assembled from several responses. */
     public <T> void show(T value, Printer<T> printer) {
-        PrintWriter out = command.commandLine().getOut();
         if (json) {
-            Text.json(out, value);
+            Text.json(out(), value);
         } else {
-            printer.print(value, out);
+            printer.print(value, out());
         }
-        out.flush();
     }
 
     /** Streams a large response. Reading fails if the connection breaks or the server aborts. */
     public InputStream stream(String method, String path) throws IOException {
-        return client().open(
-                        path,
-                        HttpRequest.newBuilder()
-                                .method(method, BodyPublishers.noBody())
-                                .timeout(OPERATION_TIMEOUT));
+        return client().open(path, withBody(method, Body.EMPTY).timeout(OPERATION_TIMEOUT));
     }
 
     public String url() {
@@ -237,10 +217,22 @@ public final class AdminConnection {
         return json;
     }
 
+    /** Returns the command's output, which is flushed after each line. */
+    public PrintWriter out() {
+        return command.commandLine().getOut();
+    }
+
+    public PrintWriter err() {
+        return command.commandLine().getErr();
+    }
+
+    /** Returns a progress line, which is shown only on a terminal and without {@code --json}. */
+    public ProgressLine progressLine(String label) {
+        return new ProgressLine(err(), label, !json && ProgressLine.onTerminal());
+    }
+
     private byte[] send(String path, HttpRequest.Builder request) {
-        ProgressLine shown = new ProgressLine(
-                        command.commandLine().getErr(), "Waiting for the server", !json && ProgressLine.onTerminal())
-                .ticking();
+        ProgressLine shown = progressLine("Waiting for the server").ticking();
         try (shown) {
             return receive(path, request);
         }

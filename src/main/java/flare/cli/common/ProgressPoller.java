@@ -1,7 +1,6 @@
 package flare.cli.common;
 
 import flare.util.Interrupts;
-import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Function;
@@ -17,12 +16,10 @@ public final class ProgressPoller {
     private static final Duration STALL_TIMEOUT = Duration.ofHours(1);
 
     private final AdminConnection server;
-    private final PrintWriter terminal;
     private int failures;
 
-    public ProgressPoller(AdminConnection server, PrintWriter terminal) {
+    public ProgressPoller(AdminConnection server) {
         this.server = server;
-        this.terminal = terminal;
     }
 
     /**
@@ -32,7 +29,7 @@ public final class ProgressPoller {
      * @param progress describes the progress
      */
     public <T> T until(String path, Class<T> type, ToLongFunction<T> left, Function<T, String> progress) {
-        try (ProgressLine line = new ProgressLine(terminal, "Waiting", !server.json() && ProgressLine.onTerminal())) {
+        try (ProgressLine line = server.progressLine("Waiting")) {
             Optional<T> now = poll(path, type);
             long last = -1;
             long total = 0;
@@ -52,7 +49,7 @@ public final class ProgressPoller {
                             "No progress for an hour (" + now.map(progress).orElse("no response")
                                     + "). Check 'flare status'. The work continues in the background.");
                 }
-                pause();
+                pause(POLL_INTERVAL);
                 now = poll(path, type);
             }
             return now.get();
@@ -61,7 +58,7 @@ public final class ProgressPoller {
 
     /** Repeats a POST request until it succeeds. Throws if the server keeps rejecting it for the same reason. */
     public void untilAccepted(String path) {
-        try (ProgressLine line = new ProgressLine(terminal, "Waiting", !server.json() && ProgressLine.onTerminal())) {
+        try (ProgressLine line = server.progressLine("Waiting")) {
             String last = "";
             long lastProgressNanos = System.nanoTime();
             while (true) {
@@ -78,7 +75,7 @@ public final class ProgressPoller {
                         throw e;
                     }
                 }
-                pause();
+                pause(POLL_INTERVAL);
             }
         }
     }
@@ -96,10 +93,6 @@ public final class ProgressPoller {
             }
             return Optional.empty();
         }
-    }
-
-    private static void pause() {
-        pause(POLL_INTERVAL);
     }
 
     public static void pause(Duration time) {

@@ -80,7 +80,6 @@ final class ExportKeyCommand implements Runnable {
         write(export.keyFile());
         err.println("Exported the key " + String.join(", ", export.fingerprints())
                 + ". Keep it apart from the metadata backups.");
-        err.flush();
     }
 
     private void reportGap(String gap, String remedy) {

@@ -53,7 +53,7 @@ final class HistoryText {
         return List.of(
                 history.bucket(),
                 Long.toString(history.id()),
-                enabled ? period(history.keepSeconds()) : "off",
+                enabled ? Text.duration(history.keepSeconds()) : "off",
                 Text.bytes(history.bytes()),
                 history.maxBytes() == null ? "-" : Text.bytes(history.maxBytes()),
                 Long.toString(history.records()),
@@ -65,12 +65,12 @@ final class HistoryText {
         out.println(
                 list.defaultKeepSeconds() == 0
                         ? "New buckets have no history."
-                        : "New buckets keep their history for " + period(list.defaultKeepSeconds()) + ".");
+                        : "New buckets keep their history for " + Text.duration(list.defaultKeepSeconds()) + ".");
     }
 
     static void printEnabled(HistoryStatus history, PrintWriter out) {
         out.println("Bucket " + history.bucket() + " keeps deleted and overwritten objects for "
-                + period(history.keepSeconds()) + ". They use space until then.");
+                + Text.duration(history.keepSeconds()) + ". They use space until then.");
         out.println("It can be restored to any moment in that period, but not before "
                 + TimeText.local(history.oldest()) + ".");
         if (history.maxBytes() != null) {
@@ -250,9 +250,5 @@ final class HistoryText {
     /** Formats an option for a shell. */
     static String option(String name, @Nullable String value) {
         return value == null ? "" : " " + name + "='" + Text.printable(value).replace("'", "'\\''") + "'";
-    }
-
-    private static String period(long seconds) {
-        return Durations.format(Duration.ofSeconds(seconds));
     }
 }

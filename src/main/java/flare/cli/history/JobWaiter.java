@@ -9,13 +9,10 @@ import flare.cli.common.ProgressLine;
 import flare.cli.common.ProgressPoller;
 import flare.model.history.RestoreTotals;
 import flare.util.Json;
-import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** Waits for jobs, shows their progress, and prints their results. */
 final class JobWaiter {
@@ -25,10 +22,6 @@ final class JobWaiter {
             names = "--no-wait",
             description = "Return at once. The job continues on the server; see 'flare history jobs'.")
     private boolean noWait;
-
-    @Spec(Spec.Target.MIXEE)
-    @SuppressWarnings("NullAway.Init") // set by picocli
-    private CommandSpec command;
 
     /** Returns the exit code, which is a failure if the job was canceled or has left out a key. */
     int finish(BucketOptions bucket, KeyOptions keys, JobStatus started) {
@@ -60,14 +53,13 @@ final class JobWaiter {
     private JobStatus await(AdminConnection server, JobStatus started) {
         server.printText(out -> out.println("Started " + HistoryText.kindOf(started) + " " + started.id()
                 + ". It runs on the server; 'flare history cancel " + started.bucket() + "' stops it."));
-        PrintWriter terminal = command.commandLine().getErr();
-        ProgressPoller poller = new ProgressPoller(server, terminal);
+        ProgressPoller poller = new ProgressPoller(server);
         String target = new HistoryCall(server, "/jobs")
                 .with("bucket", started.bucket())
                 .with("id", started.historyId())
                 .target();
         JobStatus job = started;
-        try (ProgressLine line = new ProgressLine(terminal, "Waiting", !server.json() && ProgressLine.onTerminal())) {
+        try (ProgressLine line = server.progressLine("Waiting")) {
             while (!noWait && job.ended() == null) {
                 show(line, job);
                 // Leave more time after a failure, so that the wait outlasts an election or a restart.

@@ -51,7 +51,6 @@ final class ProgressPrinter implements AutoCloseable {
             line.show(() -> text);
         } else {
             err.println("Import: " + text);
-            err.flush();
         }
     }
 

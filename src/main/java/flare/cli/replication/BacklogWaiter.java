@@ -41,9 +41,9 @@ final class BacklogWaiter {
     }
 
     /** Returns the last status. */
-    ReplicationReport await(Optional<Duration> timeout, boolean ignoresFailed, PrintWriter terminal) {
+    ReplicationReport await(Optional<Duration> timeout, boolean ignoresFailed) {
         WaitCondition condition = new WaitCondition(report, timeout, ignoresFailed);
-        try (ProgressLine line = new ProgressLine(terminal, "Waiting", !server.json() && ProgressLine.onTerminal())) {
+        try (ProgressLine line = server.progressLine("Waiting")) {
             while (true) {
                 boolean needsCheck = condition.isMet();
                 if (needsCheck) {
@@ -55,9 +55,9 @@ final class BacklogWaiter {
                 }
                 Optional<String> reason = condition.findFailure();
                 if (reason.isPresent()) {
-                    throw failure(reason.get());
+                    throw new CommandFailedException(reason.get());
                 }
-                reportOutages(terminal);
+                reportOutages();
                 line.show(() -> condition
                         .findBehind()
                         .findFirst()
@@ -78,13 +78,13 @@ final class BacklogWaiter {
     }
 
     /** Prints the first error of each destination, because an outage can prolong the wait indefinitely. */
-    private void reportOutages(PrintWriter terminal) {
+    private void reportOutages() {
         for (ReplicationReport.Entry entry : report.destinations()) {
             if (entry.error() != null && reportedOutages.add(entry.describe())) {
                 String endOfProgressLine = ProgressLine.onTerminal() ? System.lineSeparator() : "";
-                terminal.println(endOfProgressLine + "flare: Still waiting for " + entry.describe() + ": "
-                        + Text.printable(entry.error()));
-                terminal.flush();
+                server.err()
+                        .println(endOfProgressLine + "flare: Still waiting for " + entry.describe() + ": "
+                                + Text.printable(entry.error()));
             }
         }
     }
@@ -94,7 +94,8 @@ final class BacklogWaiter {
     }
 
     private void poll(Duration delay) {
-        sleep(delay);
+        Interrupts.sleep(
+                delay, e -> new CommandFailedException("Interrupted. The replication continues in the background."));
         try {
             report = server.fetch(path, ReplicationReport.class);
             respondedNanos = System.nanoTime();
@@ -140,10 +141,6 @@ final class BacklogWaiter {
         }
     }
 
-    private static void sleep(Duration time) {
-        Interrupts.sleep(time, e -> failure("Interrupted. The replication continues in the background."));
-    }
-
     private static String describe(ReplicationReport.Entry entry) {
         String progress = entry.scannedVersions() == null
                 ? Text.bytes(entry.backlogBytes()) + " left"
@@ -153,9 +150,5 @@ final class BacklogWaiter {
 
     private static boolean hasPassed(Duration time, long sinceNanos) {
         return Duration.ofNanos(System.nanoTime() - sinceNanos).compareTo(time) >= 0;
-    }
-
-    private static CommandFailedException failure(String message) {
-        return new CommandFailedException(message);
     }
 }

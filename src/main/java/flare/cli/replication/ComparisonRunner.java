@@ -19,7 +19,7 @@ import java.util.List;
 import java.util.Map;
 
 /** Asks the server to compare each bucket with its destination, and prints the results. */
-record ComparisonRunner(AdminConnection server, PrintWriter terminal, boolean comparesBytes, boolean ignoresExtra) {
+record ComparisonRunner(AdminConnection server, boolean comparesBytes, boolean ignoresExtra) {
 
     /** Returns the exit status. */
     int run(ReplicationReport selected) {
@@ -59,8 +59,7 @@ record ComparisonRunner(AdminConnection server, PrintWriter terminal, boolean co
                 .text();
         try (BufferedReader lines =
                         new BufferedReader(new InputStreamReader(server.stream("POST", path), StandardCharsets.UTF_8));
-                ProgressLine progress =
-                        new ProgressLine(terminal, "Comparing", !server.json() && ProgressLine.onTerminal())) {
+                ProgressLine progress = server.progressLine("Comparing")) {
             for (String line = lines.readLine(); line != null; line = lines.readLine()) {
                 ReplicationComparison soFar =
                         server.read(line.getBytes(StandardCharsets.UTF_8), ReplicationComparison.class);

@@ -175,10 +175,7 @@ public final class ReplicationCommand extends CommandGroup {
                     boolean ignoreReplicas) {
         ReplicationReport report = new BacklogWaiter(
                         server, selected.statusPath(), selected.checkPath(), selected.requireStatus(server))
-                .await(
-                        Optional.ofNullable(timeout),
-                        ignoreFailed,
-                        spec.commandLine().getErr());
+                .await(Optional.ofNullable(timeout), ignoreFailed);
         report.destinations().forEach(entry -> requireComplete(entry, ignoreReplicas));
     }
 
@@ -207,8 +204,7 @@ public final class ReplicationCommand extends CommandGroup {
             @Option(names = "--bytes", description = "Also read and compare the data on both sides.") boolean bytes,
             @Option(names = "--ignore-extra", description = "Accept versions that only the destination has.")
                     boolean ignoreExtra) {
-        return new ComparisonRunner(server, spec.commandLine().getErr(), bytes, ignoreExtra)
-                .run(selected.requireStatus(server));
+        return new ComparisonRunner(server, bytes, ignoreExtra).run(selected.requireStatus(server));
     }
 
     @Command(

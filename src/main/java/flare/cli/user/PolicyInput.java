@@ -48,6 +48,5 @@ final class PolicyInput {
     static void warn(CommandSpec spec, String subject, List<String> warnings) {
         PrintWriter err = spec.commandLine().getErr();
         warnings.forEach(warning -> err.println("flare: warning: " + subject + ": " + warning));
-        err.flush();
     }
 }
