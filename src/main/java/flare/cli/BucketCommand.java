@@ -3,12 +3,12 @@ package flare.cli;
 import flare.admin.json.BucketQuota;
 import flare.admin.json.SpaceStatus;
 import flare.cli.common.AdminConnection;
+import flare.cli.common.AdminPath;
 import flare.cli.common.CommandGroup;
 import flare.cli.common.MaxBytes;
 import flare.cli.common.Text;
 import flare.cli.history.ForkCommand;
 import java.io.PrintWriter;
-import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -92,21 +92,15 @@ final class BucketCommand extends CommandGroup {
             throw new ParameterException(
                     spec.commandLine(), "Specify --max-bytes, --max-objects or both, or --none to remove the quota.");
         }
-        List<String> query = new ArrayList<>(List.of("bucket=" + Text.encoded(bucket)));
-        if (maxBytes != null) {
-            query.add(
-                    "max-bytes=" + (maxBytes.equals("none") ? maxBytes : MaxBytes.parse(maxBytes, spec.commandLine())));
+        Object bytes =
+                maxBytes == null || maxBytes.equals("none") ? maxBytes : MaxBytes.parse(maxBytes, spec.commandLine());
+        if (maxObjects != null && !maxObjects.matches("[0-9]+|none")) {
+            throw new ParameterException(
+                    spec.commandLine(), "Invalid --max-objects " + maxObjects + ": expected a whole number or none");
         }
-        if (maxObjects != null) {
-            if (!maxObjects.matches("[0-9]+|none")) {
-                throw new ParameterException(
-                        spec.commandLine(),
-                        "Invalid --max-objects " + maxObjects + ": expected a whole number or none");
-            }
-            query.add("max-objects=" + maxObjects);
-        }
+        AdminPath path = new AdminPath("/admin/buckets/quota").with("bucket", bucket);
         server.post(
-                "/admin/buckets/quota?" + String.join("&", query),
+                path.with("max-bytes", bytes).with("max-objects", maxObjects).text(),
                 BucketQuota.class,
                 (quota, out) -> out.println("Quota of bucket " + quota.bucket() + ": "
                         + (quota.maxBytes() == null ? "no size limit" : Text.bytes(quota.maxBytes()))

@@ -2,11 +2,11 @@ package flare.cli;
 
 import flare.admin.json.EventStatus;
 import flare.cli.common.AdminConnection;
+import flare.cli.common.AdminPath;
 import flare.cli.common.CommandGroup;
 import flare.cli.common.Text;
 import java.io.PrintWriter;
 import java.util.List;
-import java.util.StringJoiner;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -38,8 +38,8 @@ final class EventsCommand extends CommandGroup {
         @Nullable
         String target;
 
-        String toQuery() {
-            return query(bucket, target);
+        AdminPath path(String call) {
+            return new AdminPath(PATH + call).with("bucket", bucket).with("target", target);
         }
     }
 
@@ -56,29 +56,29 @@ final class EventsCommand extends CommandGroup {
         @Nullable
         String target;
 
-        String toQuery() {
-            return query(bucket, target);
+        AdminPath path(String call) {
+            return new AdminPath(PATH + call).with("bucket", bucket).with("target", target);
         }
     }
 
     @Command(name = "status", description = "Show the backlog, lag and errors of each bucket and target.")
     void status(@Mixin AdminConnection server, @Mixin Selection selection) {
-        server.get(PATH + selection.toQuery(), EventStatus.class, EventsCommand::print);
+        server.get(selection.path("").text(), EventStatus.class, EventsCommand::print);
     }
 
     @Command(name = "pause", description = "Stop sending events. They are kept until the change log is full.")
     void pause(@Mixin AdminConnection server, @Mixin Selection selection) {
-        post(server, "/pause" + selection.toQuery());
+        post(server, selection.path("/pause"));
     }
 
     @Command(name = "resume", description = "Resume sending events, starting with the backlog.")
     void resume(@Mixin AdminConnection server, @Mixin Selection selection) {
-        post(server, "/resume" + selection.toQuery());
+        post(server, selection.path("/resume"));
     }
 
     @Command(name = "acknowledge", description = "Clear the alarm about lost changes.")
     void acknowledge(@Mixin AdminConnection server, @Mixin Selection selection) {
-        post(server, "/acknowledge" + selection.toQuery());
+        post(server, selection.path("/acknowledge"));
     }
 
     @Command(name = "skip", description = "Discard an event that the target refuses, or the whole backlog.")
@@ -96,7 +96,7 @@ final class EventsCommand extends CommandGroup {
         if (all == (through != null)) {
             throw new ParameterException(spec.commandLine(), "Specify either --through CHANGE or --all.");
         }
-        post(server, "/skip" + selection.toQuery() + "&through=" + (all ? "all" : through));
+        post(server, selection.path("/skip").with("through", all ? "all" : through));
     }
 
     @Command(
@@ -115,23 +115,15 @@ final class EventsCommand extends CommandGroup {
         if (cancel && !prefix.isEmpty()) {
             throw new ParameterException(spec.commandLine(), "--cancel stops the whole replay. Remove --prefix.");
         }
-        String query = selection.toQuery();
-        post(server, cancel ? "/replay/cancel" + query : "/replay" + query + "&prefix=" + Text.encoded(prefix));
+        post(
+                server,
+                cancel
+                        ? selection.path("/replay/cancel")
+                        : selection.path("/replay").with("prefix", prefix));
     }
 
-    private static void post(AdminConnection server, String path) {
-        server.post(PATH + path, EventStatus.class, EventsCommand::print);
-    }
-
-    private static String query(@Nullable String bucket, @Nullable String target) {
-        StringJoiner query = new StringJoiner("&", "?", "").setEmptyValue("");
-        if (bucket != null) {
-            query.add("bucket=" + Text.encoded(bucket));
-        }
-        if (target != null) {
-            query.add("target=" + Text.encoded(target));
-        }
-        return query.toString();
+    private static void post(AdminConnection server, AdminPath path) {
+        server.post(path.text(), EventStatus.class, EventsCommand::print);
     }
 
     private static void print(EventStatus status, PrintWriter out) {

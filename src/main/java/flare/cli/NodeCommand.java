@@ -2,14 +2,13 @@ package flare.cli;
 
 import flare.admin.json.NodeStatus;
 import flare.cli.common.AdminConnection;
+import flare.cli.common.AdminPath;
 import flare.cli.common.CommandFailedException;
 import flare.cli.common.CommandGroup;
 import flare.cli.common.ProgressPoller;
 import flare.cli.common.Text;
 import flare.model.NodeState;
-import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -65,8 +64,11 @@ final class NodeCommand extends CommandGroup {
                     @Nullable
                     Double weight) {
         server.post(
-                "/admin/nodes/add?url=" + Text.encoded(url) + "&zone=" + Text.encoded(zone)
-                        + (weight == null ? "" : "&weight=" + weight),
+                new AdminPath("/admin/nodes/add")
+                        .with("url", url)
+                        .with("zone", zone)
+                        .with("weight", weight)
+                        .text(),
                 NodeStatus.class,
                 (node, out) -> out.println(
                         "Node " + node.id() + " at " + node.url() + " is " + node.state() + describePlacement(node)));
@@ -81,15 +83,9 @@ final class NodeCommand extends CommandGroup {
         if (zone == null && weight == null) {
             throw new ParameterException(spec.commandLine(), "Specify --zone, --weight or both.");
         }
-        List<String> query = new ArrayList<>();
-        if (zone != null) {
-            query.add("zone=" + Text.encoded(zone));
-        }
-        if (weight != null) {
-            query.add("weight=" + weight);
-        }
+        AdminPath path = new AdminPath("/admin/nodes/" + checkId(id) + "/place");
         server.post(
-                "/admin/nodes/" + checkId(id) + "/place?" + String.join("&", query),
+                path.with("zone", zone).with("weight", weight).text(),
                 NodeStatus.class,
                 (node, out) -> out.println("Node " + node.id() + " is" + describePlacement(node)));
     }

@@ -2,11 +2,11 @@ package flare.cli;
 
 import flare.admin.json.RaftPeerStatus;
 import flare.cli.common.AdminConnection;
+import flare.cli.common.AdminPath;
 import flare.cli.common.CommandGroup;
 import flare.cli.common.Text;
 import flare.metadata.PeerIds;
 import java.io.PrintWriter;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
@@ -57,11 +57,7 @@ final class RaftCommand extends CommandGroup {
                     @Nullable
                     String replaced,
             @Option(names = "--even", description = EVEN) boolean even) {
-        List<String> query = query(peers, even);
-        if (replaced != null) {
-            query.add("replace=" + Text.encoded(replaced));
-        }
-        post(server, "add", query);
+        post(server, path("add").withEach("peer", peers).with("even", even).with("replace", replaced));
     }
 
     @Command(
@@ -76,7 +72,7 @@ final class RaftCommand extends CommandGroup {
             @Mixin AdminConnection server,
             @Parameters(paramLabel = "PEER", arity = "1..*", description = PEERS) List<String> peers,
             @Option(names = "--even", description = EVEN) boolean even) {
-        post(server, "remove", query(peers, even));
+        post(server, path("remove").withEach("peer", peers).with("even", even));
     }
 
     @Command(name = "transfer", description = "Transfer leadership to another voter.")
@@ -88,21 +84,15 @@ final class RaftCommand extends CommandGroup {
                             description = "The new leader (default: the most up-to-date voter).")
                     @Nullable
                     String peer) {
-        post(server, "transfer", query(peer == null ? List.of() : List.of(peer), false));
+        post(server, path("transfer").with("peer", peer));
     }
 
-    private static void post(AdminConnection server, String action, List<String> query) {
-        String parameters = query.isEmpty() ? "" : "?" + String.join("&", query);
-        server.post("/admin/raft/" + action + parameters, RaftPeerStatus[].class, RaftCommand::print);
+    private static AdminPath path(String action) {
+        return new AdminPath("/admin/raft/" + action);
     }
 
-    private static List<String> query(List<String> peers, boolean even) {
-        List<String> query = new ArrayList<>();
-        peers.forEach(peer -> query.add("peer=" + Text.encoded(peer)));
-        if (even) {
-            query.add("even=true");
-        }
-        return query;
+    private static void post(AdminConnection server, AdminPath path) {
+        server.post(path.text(), RaftPeerStatus[].class, RaftCommand::print);
     }
 
     private static void print(RaftPeerStatus[] peers, PrintWriter out) {

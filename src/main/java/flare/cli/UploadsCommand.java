@@ -3,12 +3,12 @@ package flare.cli;
 import flare.admin.json.AbortedUploads;
 import flare.admin.json.UploadList;
 import flare.cli.common.AdminConnection;
+import flare.cli.common.AdminPath;
 import flare.cli.common.CommandGroup;
 import flare.cli.common.Text;
 import flare.model.text.Durations;
 import java.io.PrintWriter;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -45,9 +45,10 @@ final class UploadsCommand extends CommandGroup {
                             defaultValue = "1000",
                             description = "Maximum number of uploads to list, up to 10000 (default: 1000).")
                     int limit) {
-        List<String> query = query(bucket, olderThan);
-        query.add("limit=" + limit);
-        server.get("/admin/uploads?" + String.join("&", query), UploadList.class, UploadsCommand::print);
+        server.get(
+                select("/admin/uploads", bucket, olderThan).with("limit", limit).text(),
+                UploadList.class,
+                UploadsCommand::print);
     }
 
     private static void print(UploadList list, PrintWriter out) {
@@ -93,27 +94,19 @@ final class UploadsCommand extends CommandGroup {
                     "Add --yes to abort all uploads older than " + olderThan
                             + ". To see them first, run 'flare uploads list --older-than " + olderThan + "'.");
         }
-        List<String> query = query(bucket, olderThan);
-        if (id != null) {
-            query.add("id=" + Text.encoded(id));
-        }
-        query.add("limit=10000");
+        AdminPath path =
+                select("/admin/uploads/abort", bucket, olderThan).with("id", id).with("limit", 10_000);
         server.post(
-                "/admin/uploads/abort?" + String.join("&", query),
+                path.text(),
                 AbortedUploads.class,
                 (result, out) -> out.println("Aborted " + Text.count(result.aborted(), "upload") + "."
                         + (result.more() ? " More remain; run the command again." : "")));
     }
 
-    private List<String> query(@Nullable String bucket, @Nullable String olderThan) {
-        List<String> query = new ArrayList<>();
-        if (bucket != null) {
-            query.add("bucket=" + Text.encoded(bucket));
-        }
-        if (olderThan != null) {
-            query.add("older-than=" + age(olderThan).toSeconds());
-        }
-        return query;
+    private AdminPath select(String path, @Nullable String bucket, @Nullable String olderThan) {
+        return new AdminPath(path)
+                .with("bucket", bucket)
+                .with("older-than", olderThan == null ? null : age(olderThan).toSeconds());
     }
 
     private Duration age(String text) {

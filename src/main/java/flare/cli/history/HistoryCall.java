@@ -2,29 +2,26 @@ package flare.cli.history;
 
 import flare.admin.json.history.HistoryList;
 import flare.cli.common.AdminConnection;
+import flare.cli.common.AdminPath;
 import flare.cli.common.CommandFailedException;
 import flare.cli.common.ExitCode;
-import flare.cli.common.Text;
 import java.time.Instant;
 import java.time.ZoneId;
-import java.util.StringJoiner;
 import org.jspecify.annotations.Nullable;
 
 /** Builds and sends one request below {@code /admin/history}. */
 final class HistoryCall {
     private final AdminConnection server;
-    private final StringJoiner target;
+    private AdminPath target;
 
     HistoryCall(AdminConnection server, String path) {
         this.server = server;
-        this.target = new StringJoiner("&", "/admin/history" + path + "?", "");
+        this.target = new AdminPath("/admin/history" + path);
     }
 
     /** Adds a parameter, unless its value is null. */
     HistoryCall with(String name, @Nullable Object value) {
-        if (value != null) {
-            target.add(name + "=" + Text.encoded(value.toString()));
-        }
+        target = target.with(name, value);
         return this;
     }
 
@@ -52,7 +49,7 @@ final class HistoryCall {
     }
 
     String target() {
-        return target.toString();
+        return target.text();
     }
 
     <T> T fetch(String method, Class<T> type) {

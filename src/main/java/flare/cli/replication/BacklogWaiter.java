@@ -116,7 +116,7 @@ final class BacklogWaiter {
         List<String> awaited = report.destinations().stream()
                 .map(ReplicationReport.Entry::describe)
                 .toList();
-        return server.fetch(ReplicationPath.of("", null, null).text(), ReplicationReport.class).destinations().stream()
+        return server.fetch(ReplicationCommand.PATH, ReplicationReport.class).destinations().stream()
                 .noneMatch(entry -> awaited.contains(entry.describe()));
     }
 

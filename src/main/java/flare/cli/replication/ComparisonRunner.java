@@ -53,7 +53,7 @@ record ComparisonRunner(AdminConnection server, boolean comparesBytes, boolean i
     }
 
     private ReplicationComparison compare(ReplicationReport.Entry entry) {
-        String path = ReplicationPath.of("/verify", entry.bucket(), entry.target() + "/" + entry.destination())
+        String path = ReplicationCommand.pathOf("/verify", entry.bucket(), entry.target() + "/" + entry.destination())
                 .with("bytes", comparesBytes)
                 .with("ignore-extra", ignoresExtra)
                 .text();

@@ -2,6 +2,7 @@ package flare.cli.replication;
 
 import flare.admin.json.ReplicationReport;
 import flare.cli.common.AdminConnection;
+import flare.cli.common.AdminPath;
 import flare.cli.common.CommandFailedException;
 import flare.cli.common.CommandGroup;
 import flare.cli.common.DurationConverter;
@@ -25,6 +26,7 @@ import picocli.CommandLine.Parameters;
         })
 public final class ReplicationCommand extends CommandGroup {
 
+    static final String PATH = "/admin/replication";
     private static final String DESTINATION = "TARGET[/BUCKET]";
     private static final String REPLICAS_NOTE = "%nVersions that were received from another site are left out."
             + " To send them too, run 'flare replication resync' with --with-replicas.";
@@ -45,8 +47,8 @@ public final class ReplicationCommand extends CommandGroup {
         @Parameters(index = "0", paramLabel = "BUCKET", description = "The source bucket.")
         private @Nullable String bucket;
 
-        ReplicationPath path(String call) {
-            return ReplicationPath.of(call, bucket, destination);
+        AdminPath path(String call) {
+            return pathOf(call, bucket, destination);
         }
     }
 
@@ -60,11 +62,11 @@ public final class ReplicationCommand extends CommandGroup {
         private @Nullable String bucket;
 
         String checkPath() {
-            return ReplicationPath.of("/check", bucket, destination).text();
+            return pathOf("/check", bucket, destination).text();
         }
 
         String statusPath() {
-            return ReplicationPath.of("", bucket, destination).text();
+            return pathOf("", bucket, destination).text();
         }
 
         /**
@@ -118,7 +120,7 @@ public final class ReplicationCommand extends CommandGroup {
                                     "A target from 'flare target list'. The bucket is needed only if the target allows several.")
                     String destination,
             @Mixin RuleOptions rule) {
-        ReplicationPath path = ReplicationPath.of("/add", bucket, destination)
+        AdminPath path = pathOf("/add", bucket, destination)
                 .with("prefix", rule.prefix)
                 .with("no-existing", rule.noExisting)
                 .with("no-delete-markers", rule.noDeleteMarkers)
@@ -243,7 +245,25 @@ public final class ReplicationCommand extends CommandGroup {
         change(server, selected.path("/resume"), "Resumed the replication of %s.");
     }
 
-    private static void change(AdminConnection server, ReplicationPath path, String confirmation) {
+    /** @param destination TARGET or TARGET/BUCKET */
+    static AdminPath pathOf(String call, @Nullable String bucket, @Nullable String destination) {
+        AdminPath path = new AdminPath(PATH + call);
+        if (bucket != null) {
+            path = path.with("bucket", bucket.replaceFirst("^s3://", "").replaceFirst("/$", ""));
+        }
+        if (destination == null) {
+            return path;
+        }
+        if (destination.contains("://")) {
+            throw new CommandFailedException(
+                    ExitCode.USAGE,
+                    "Expected the name of a target instead of a URL. Register the URL with 'flare target add' first.");
+        }
+        String[] names = destination.replaceFirst("/$", "").split("[/:]", 2);
+        return path.with("target", names[0]).with("destination", names.length == 1 ? null : names[1]);
+    }
+
+    private static void change(AdminConnection server, AdminPath path, String confirmation) {
         server.postAndWait(
                 path.text(),
                 ReplicationReport.class,

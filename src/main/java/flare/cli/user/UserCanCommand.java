@@ -2,9 +2,9 @@ package flare.cli.user;
 
 import flare.admin.json.user.AccessAnswer;
 import flare.cli.common.AdminConnection;
+import flare.cli.common.AdminPath;
 import flare.cli.common.CommandFailedException;
 import flare.cli.common.ExitCode;
-import flare.cli.common.Text;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
@@ -60,14 +60,13 @@ final class UserCanCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        StringBuilder path = new StringBuilder(
-                UserCommand.path(name) + "/can?action=" + Text.encoded(action) + "&resource=" + Text.encoded(resource));
-        if (accessKey != null) {
-            path.append("&key=").append(Text.encoded(accessKey));
-        }
-        context.forEach(entry -> path.append("&context=").append(Text.encoded(entry)));
+        AdminPath path = new AdminPath(UserCommand.path(name) + "/can")
+                .with("action", action)
+                .with("resource", resource)
+                .with("key", accessKey)
+                .withEach("context", context);
         try {
-            AccessAnswer answer = server.get(path.toString(), AccessAnswer.class, UserCanCommand::print);
+            AccessAnswer answer = server.get(path.text(), AccessAnswer.class, UserCanCommand::print);
             return answer.allowed() ? 0 : ExitCode.FAILURE;
         } catch (CommandFailedException e) {
             // A script must not mistake a question that got no answer for a denial.
