@@ -7,6 +7,7 @@ import flare.model.PercentCode;
 import flare.telemetry.audit.RequestTrace;
 import flare.telemetry.audit.TraceFilter;
 import flare.util.Json;
+import flare.util.Stages;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
@@ -55,8 +56,7 @@ public record ClusterTrace(RequestTrace local, OtherProcesses others, ClusterSec
         urls.forEach((process, url) -> pages.add(others.post(process, url, target, TIMEOUT)
                 .thenApply(json -> toJson(url.getAuthority(), decrypt(json)))
                 .exceptionally(failure -> missing(url.getAuthority(), failure))));
-        return CompletableFuture.allOf(pages.toArray(CompletableFuture<?>[]::new))
-                .thenApply(done -> pages.stream().map(CompletableFuture::join).toList());
+        return Stages.all(pages);
     }
 
     /** Returns the query that names a reader and its filter. */

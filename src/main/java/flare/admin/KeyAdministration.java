@@ -14,6 +14,7 @@ import flare.model.FlareException;
 import flare.model.encryption.NamedKey;
 import flare.object.EncryptionKeys;
 import flare.util.Json;
+import flare.util.Stages;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URLEncoder;
@@ -170,17 +171,13 @@ public final class KeyAdministration {
             public CompletionStage<List<Map<String, Integer>>> shareLosses() {
                 return otherSessions(metadata).thenCompose(sessions -> {
                     // A process that has restarted still has its old session, and must be counted once.
-                    Map<String, CompletableFuture<Map<String, Integer>>> byProcess = new HashMap<>();
+                    Map<String, CompletionStage<Map<String, Integer>>> byProcess = new HashMap<>();
                     sessions.forEach(session -> byProcess.computeIfAbsent(
                             session.process(),
                             process -> call(calls, session, STATUS)
                                     .thenApply(status -> parse(status).shareLosses())
-                                    .exceptionally(unreachable -> Map.of())
-                                    .toCompletableFuture()));
-                    return CompletableFuture.allOf(byProcess.values().toArray(CompletableFuture<?>[]::new))
-                            .thenApply(done -> byProcess.values().stream()
-                                    .map(CompletableFuture::join)
-                                    .toList());
+                                    .exceptionally(unreachable -> Map.of())));
+                    return Stages.all(byProcess.values());
                 });
             }
 

@@ -8,6 +8,7 @@ import flare.model.Fault;
 import flare.model.FlareException;
 import flare.model.Machine;
 import flare.model.text.Durations;
+import flare.util.Stages;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -85,9 +86,8 @@ public record LinkCheck(OtherProcesses others) implements Check {
                 }
             }
         }
-        return CompletableFuture.allOf(links.toArray(CompletableFuture<?>[]::new))
-                .thenApply(done -> judge(
-                        links.stream().flatMap(link -> link.join().stream()).toList()));
+        return Stages.all(links)
+                .thenApply(all -> judge(all.stream().flatMap(Optional::stream).toList()));
     }
 
     /** Returns empty if a machine is down or runs an older version, because other checks report that. */

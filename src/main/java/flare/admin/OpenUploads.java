@@ -15,9 +15,11 @@ import flare.model.PartInfo;
 import flare.model.TimeGaps;
 import flare.model.UploadInfo;
 import flare.model.UploadRef;
+import flare.util.Stages;
 import java.time.Clock;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -67,16 +69,10 @@ public final class OpenUploads {
     }
 
     public CompletionStage<UploadList> list(UploadFilter filter) {
-        return search(filter).thenCompose(search -> {
-            CompletionStage<List<UploadStatus>> statuses = CompletableFuture.completedStage(new ArrayList<>());
-            for (Found found : search.results()) {
-                statuses = statuses.thenCompose(list -> status(found, 0, 0, 0).thenApply(status -> {
-                    status.ifPresent(list::add);
-                    return list;
-                }));
-            }
-            return statuses.thenApply(list -> new UploadList(list, search.isDone()));
-        });
+        return search(filter)
+                .thenCompose(search -> Stages.inSequence(search.results(), found -> status(found, 0, 0, 0))
+                        .thenApply(all -> new UploadList(
+                                all.stream().flatMap(Optional::stream).toList(), search.isDone())));
     }
 
     /**
@@ -89,13 +85,10 @@ public final class OpenUploads {
                     Fault.INVALID_ARGUMENT,
                     "Specify an upload id or an age (older-than) to select the uploads to abort");
         }
-        return search(filter).thenCompose(search -> {
-            CompletionStage<Integer> aborted = CompletableFuture.completedStage(0);
-            for (Found found : search.results()) {
-                aborted = aborted.thenCompose(count -> abort(found).thenApply(done -> count + (done ? 1 : 0)));
-            }
-            return aborted.thenApply(count -> new AbortedUploads(count, search.isDone()));
-        });
+        return search(filter)
+                .thenCompose(search -> Stages.inSequence(search.results(), this::abort)
+                        .thenApply(
+                                aborted -> new AbortedUploads(Collections.frequency(aborted, true), search.isDone())));
     }
 
     private CompletionStage<Boolean> abort(Found found) {

@@ -18,6 +18,7 @@ import flare.model.Quota;
 import flare.model.layout.Coding;
 import flare.model.setting.SettingCondition;
 import flare.model.text.Plurals;
+import flare.util.Stages;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -166,16 +167,15 @@ public final class SpaceAdministration {
                         .thenCombine(sessions, (copies, live) -> new Freed(freed, copies, live))
                         .thenCombine(nodes, (why, all) -> nodeReason(why, all, restored)))
                 .toList();
-        return CompletableFuture.allOf(ofNodes.toArray(CompletableFuture[]::new))
-                .thenCombine(nodes, (done, all) -> {
-                    List<String> waiting = new ArrayList<>(clusterWideReasons(space, restored));
-                    ofNodes.forEach(node -> waiting.add(node.join()));
-                    all.stream()
-                            .filter(node -> node.trashBytes() > 0)
-                            .forEach(node -> waiting.add(format(node.trashBytes()) + " are in the trash of node "
-                                    + node.id() + " until flare.data.trash-ttl expires or you run 'flare reclaim'"));
-                    return waiting;
-                });
+        return Stages.all(ofNodes).thenCombine(nodes, (reasons, all) -> {
+            List<String> waiting = new ArrayList<>(clusterWideReasons(space, restored));
+            waiting.addAll(reasons);
+            all.stream()
+                    .filter(node -> node.trashBytes() > 0)
+                    .forEach(node -> waiting.add(format(node.trashBytes()) + " are in the trash of node " + node.id()
+                            + " until flare.data.trash-ttl expires or you run 'flare reclaim'"));
+            return waiting;
+        });
     }
 
     private static String format(long bytes) {

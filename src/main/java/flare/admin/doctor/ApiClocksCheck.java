@@ -2,6 +2,7 @@ package flare.admin.doctor;
 
 import flare.metadata.Metadata;
 import flare.metadata.Query;
+import flare.util.Stages;
 import flare.util.io.RenewingHttpClient;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -16,7 +17,6 @@ import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -64,16 +64,10 @@ public final class ApiClocksCheck implements Check {
     }
 
     private CompletionStage<List<Offset>> offsets(List<Query.SessionInfo> sessions) {
-        CompletionStage<List<Offset>> offsets = CompletableFuture.completedStage(new ArrayList<>());
-        for (Query.SessionInfo session : sessions) {
-            if (session.url().isPresent()) {
-                offsets = offsets.thenCombine(offset(session.url().get()), (before, found) -> {
-                    found.ifPresent(before::add);
-                    return before;
-                });
-            }
-        }
-        return offsets;
+        List<URI> urls =
+                sessions.stream().flatMap(session -> session.url().stream()).toList();
+        return Stages.inParallel(urls, this::offset)
+                .thenApply(found -> found.stream().flatMap(Optional::stream).toList());
     }
 
     private CompletionStage<Optional<Offset>> offset(URI admin) {

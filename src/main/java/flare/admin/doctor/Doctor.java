@@ -2,6 +2,7 @@ package flare.admin.doctor;
 
 import flare.model.FlareException;
 import flare.model.text.Durations;
+import flare.util.Stages;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -75,14 +76,9 @@ public final class Doctor {
 
     private CompletableFuture<DoctorReport> runAll(
             Function<Check, CompletionStage<List<Finding>>> mode, Duration limit) {
-        CompletableFuture<List<Finding>> all = CompletableFuture.completedFuture(new ArrayList<>());
-        for (Check check : checks) {
-            all = all.thenCombine(withTimeout(check, start(check, mode), limit), (list, found) -> {
-                list.addAll(found);
-                return list;
-            });
-        }
-        return all.thenApply(DoctorReport::of);
+        return Stages.inParallel(checks, check -> withTimeout(check, start(check, mode), limit))
+                .thenApply(found ->
+                        DoctorReport.of(found.stream().flatMap(List::stream).toList()));
     }
 
     private static CompletableFuture<List<Finding>> withTimeout(

@@ -5,6 +5,7 @@ import flare.auth.policy.Policy;
 import flare.model.BucketInfo.Document;
 import flare.model.user.UserInfo;
 import flare.model.user.UserKey;
+import flare.util.Stages;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -58,15 +59,10 @@ public final class MinioPoliciesCheck implements Check {
         }
 
         CompletionStage<Void> checkUsers(String after) {
-            return users.list(after, PAGE_SIZE).thenCompose(page -> {
-                CompletionStage<Void> checked = CompletableFuture.completedStage(null);
-                for (UserInfo user : page.users()) {
-                    checked = checked.thenCompose(done -> checkUser(user));
-                }
-                return page.next().isEmpty()
-                        ? checked
-                        : checked.thenCompose(done -> checkUsers(page.next().get()));
-            });
+            return users.list(after, PAGE_SIZE)
+                    .thenCompose(page -> Stages.inSequence(page.users(), this::checkUser)
+                            .thenCompose(
+                                    done -> page.next().map(this::checkUsers).orElseGet(CompletableFuture::allOf)));
         }
 
         private CompletionStage<Void> checkUser(UserInfo user) {

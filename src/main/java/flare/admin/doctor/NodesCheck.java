@@ -13,6 +13,7 @@ import flare.model.NodeState;
 import flare.model.text.Plurals;
 import flare.object.Quorum;
 import flare.telemetry.SyncTimes;
+import flare.util.Stages;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -66,19 +67,13 @@ public final class NodesCheck implements Check {
         List<DataNodeReport.Node> all = nodes.get().stream()
                 .filter(node -> node.info().state() != NodeState.REMOVED)
                 .toList();
-        CompletionStage<List<Finding>> findings = metadata.read(new Query.GetCluster())
-                .thenApply(cluster -> {
+        return metadata.read(new Query.GetCluster())
+                .thenCombine(Stages.inParallel(all, node -> checkNode(node, measureSyncs)), (cluster, ofNodes) -> {
                     List<Finding> found = new ArrayList<>();
                     cluster.ifPresent(state -> found.add(copies(state.settings().wantedCopies(), all)));
+                    ofNodes.forEach(found::addAll);
                     return found;
                 });
-        for (DataNodeReport.Node node : all) {
-            findings = findings.thenCombine(checkNode(node, measureSyncs), (before, added) -> {
-                before.addAll(added);
-                return before;
-            });
-        }
-        return findings.thenApply(List::copyOf);
     }
 
     private Finding copies(int wanted, List<DataNodeReport.Node> all) {

@@ -3,15 +3,15 @@ package flare.admin.doctor;
 import flare.auth.policy.Policy;
 import flare.metadata.Metadata;
 import flare.metadata.Query;
-import flare.model.BucketInfo;
 import flare.model.BucketInfo.DocumentKind;
 import flare.model.BucketName;
 import flare.model.user.UserName;
+import flare.util.Stages;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.stream.Stream;
 
 /**
  * Finds bucket policies that name a removed user of an identity provider. The name of a user who was removed below
@@ -36,23 +36,18 @@ public final class RemovedUsersCheck implements Check {
 
     @Override
     public CompletionStage<List<Finding>> run() {
-        return scan("", List.of()).thenApply(Finding::limit);
+        return scan("", new ArrayList<>()).thenApply(Finding::limit);
     }
 
-    private CompletionStage<List<Finding>> scan(String after, List<Finding> earlier) {
+    private CompletionStage<List<Finding>> scan(String after, List<Finding> found) {
         return metadata.read(new Query.ListBuckets(Set.of(), "", after, PAGE_SIZE))
-                .thenCompose(page -> {
-                    CompletionStage<List<Finding>> all = CompletableFuture.completedStage(earlier);
-                    for (BucketInfo bucket : page.buckets()) {
-                        all = all.thenCombine(
-                                check(bucket.name()),
-                                (found, next) -> Stream.concat(found.stream(), next.stream())
-                                        .toList());
-                    }
-                    return page.next().isEmpty()
-                            ? all
-                            : all.thenCompose(found -> scan(page.next().get(), found));
-                });
+                .thenCompose(page -> Stages.inParallel(page.buckets(), bucket -> check(bucket.name()))
+                        .thenCompose(ofBuckets -> {
+                            ofBuckets.forEach(found::addAll);
+                            return page.next().isEmpty()
+                                    ? CompletableFuture.completedStage(found)
+                                    : scan(page.next().get(), found);
+                        }));
     }
 
     private CompletionStage<List<Finding>> check(BucketName bucket) {

@@ -10,6 +10,7 @@ import flare.telemetry.MergedMetrics;
 import flare.telemetry.MetricsHistory;
 import flare.telemetry.audit.AuditField;
 import flare.util.Json;
+import flare.util.Stages;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
@@ -119,23 +120,17 @@ public final class LeaderProxy {
     }
 
     private CompletionStage<List<byte[]>> callOtherProcesses(String path) {
-        return localStatus(HttpRequest.GET(STATUS)).thenCompose(own -> {
-            List<CompletableFuture<Optional<byte[]>>> responses = new ArrayList<>();
-            for (Status.Session session : others(own.status())) {
-                responses.add(peers.call(
-                                URI.create(String.valueOf(session.url())),
-                                UUID.fromString(session.process()),
-                                "GET",
-                                path,
-                                READ_TIMEOUT)
-                        .toCompletableFuture()
-                        .handle((result, failure) -> Optional.ofNullable(result)));
-            }
-            return CompletableFuture.allOf(responses.toArray(CompletableFuture<?>[]::new))
-                    .thenApply(done -> responses.stream()
-                            .flatMap(result -> result.join().stream())
-                            .toList());
-        });
+        Function<Status.Session, CompletionStage<Optional<byte[]>>> call = session -> peers.call(
+                        URI.create(String.valueOf(session.url())),
+                        UUID.fromString(session.process()),
+                        "GET",
+                        path,
+                        READ_TIMEOUT)
+                .handle((result, failure) -> Optional.ofNullable(result));
+        return localStatus(HttpRequest.GET(STATUS))
+                .thenCompose(own -> Stages.inParallel(others(own.status()), call))
+                .thenApply(responses ->
+                        responses.stream().flatMap(Optional::stream).toList());
     }
 
     private static List<Status.Session> others(Status status) {

@@ -9,6 +9,7 @@ import flare.model.user.Change;
 import flare.model.user.GroupInfo;
 import flare.model.user.GroupName;
 import flare.model.user.PolicyName;
+import flare.util.Stages;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
@@ -64,7 +65,7 @@ final class AttachmentCalls {
         return change(
                 request,
                 "policiesAttached",
-                (holder, names) -> Directory.inSequence(names, canned::resolve).thenApply(Change::adding));
+                (holder, names) -> Stages.inSequence(names, canned::resolve).thenApply(Change::adding));
     }
 
     CompletionStage<HttpResponse> detach(AdminRequest request) {
@@ -96,7 +97,7 @@ final class AttachmentCalls {
 
     /** Covers every policy that a name can stand for, so that a revocation misses none. */
     private CompletionStage<Change<PolicyName>> detachment(Holder holder, List<String> names) {
-        return Directory.inSequence(names, name -> requireKnown(holder, name))
+        return Stages.inSequence(names, name -> requireKnown(holder, name))
                 .thenCompose(known -> new ImportedNames(policies).policies(holder.attached(), names))
                 .thenApply(renamed -> {
                     Set<PolicyName> removed = new TreeSet<>(renamed);
@@ -142,7 +143,7 @@ final class AttachmentCalls {
         List<String> names = split(request.parameters("policyName"));
         boolean isGroup = request.parameter("isGroup").filter("true"::equals).isPresent();
         return holder(request.requireParameter("userOrGroup"), isGroup)
-                .thenCompose(holder -> Directory.inSequence(names, canned::resolve)
+                .thenCompose(holder -> Stages.inSequence(names, canned::resolve)
                         .thenApply(Set::copyOf)
                         .thenCompose(wanted -> {
                             Set<PolicyName> unwanted = new TreeSet<>(holder.attached());

@@ -8,6 +8,7 @@ import flare.http.GuardHeaders;
 import flare.model.Fault;
 import flare.model.FlareException;
 import flare.model.target.TargetName;
+import flare.util.Stages;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import java.util.Set;
@@ -71,7 +72,7 @@ record ConfigCalls(MinioAdminApi.Backend backend, MinioBehavior minio) {
     private CompletionStage<?> remove(MinioConfigLine line) {
         return backend.targets()
                 .list()
-                .thenCompose(all -> Directory.inSequence(
+                .thenCompose(all -> Stages.inSequence(
                         all.targets().stream()
                                 .filter(target -> target.arns().contains(line.targetArn()))
                                 .toList(),

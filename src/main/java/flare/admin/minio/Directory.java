@@ -71,16 +71,4 @@ final class Directory {
                     : mapUsersAfter(page.next().get(), convert, found);
         });
     }
-
-    /** Runs an action for one item after another, and stops at the first failure. */
-    static <T, R> CompletionStage<List<R>> inSequence(List<T> items, Function<T, CompletionStage<R>> action) {
-        CompletionStage<List<R>> results = CompletableFuture.completedFuture(new ArrayList<>());
-        for (T item : items) {
-            results = results.thenCompose(list -> action.apply(item).thenApply(result -> {
-                list.add(result);
-                return list;
-            }));
-        }
-        return results;
-    }
 }

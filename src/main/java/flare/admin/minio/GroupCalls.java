@@ -5,6 +5,7 @@ import flare.model.user.Change;
 import flare.model.user.GroupInfo;
 import flare.model.user.GroupName;
 import flare.model.user.UserInfo;
+import flare.util.Stages;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
@@ -30,7 +31,7 @@ final class GroupCalls {
         boolean removes = fields.flag("isRemove");
 
         // Look up all members first, so that a misspelled name changes nothing.
-        return Directory.inSequence(fields.texts("members"), name -> directory.user(name))
+        return Stages.inSequence(fields.texts("members"), name -> directory.user(name))
                 .thenCompose(members -> removes ? remove(group, members) : add(group, members))
                 .thenApply(done -> AdminResponses.OK);
     }
@@ -45,7 +46,7 @@ final class GroupCalls {
                 ? policies.removeGroup(group)
                 : directory
                         .group(group.value())
-                        .thenCompose(found -> Directory.inSequence(members, user -> leave(user, group)))
+                        .thenCompose(found -> Stages.inSequence(members, user -> leave(user, group)))
                         .thenAccept(done -> {});
     }
 
@@ -60,7 +61,7 @@ final class GroupCalls {
     }
 
     private CompletionStage<Void> change(List<UserInfo> members, Change<GroupName> groups) {
-        return Directory.inSequence(members, user -> policies.changeUser(user.id(), Change.none(), groups))
+        return Stages.inSequence(members, user -> policies.changeUser(user.id(), Change.none(), groups))
                 .thenAccept(done -> {});
     }
 

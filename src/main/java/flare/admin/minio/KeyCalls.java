@@ -16,6 +16,7 @@ import flare.model.user.KeyOptions;
 import flare.model.user.UserKey;
 import flare.model.user.UserName;
 import flare.telemetry.LogMarkers;
+import flare.util.Stages;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
@@ -200,7 +201,7 @@ final class KeyCalls {
         }
         List<Optional<String>> named =
                 request.parameters("users").stream().map(Optional::of).toList();
-        return Directory.inSequence(
+        return Stages.inSequence(
                         named.isEmpty() ? List.of(Optional.<String>empty()) : named, name -> accounts.of(request, name))
                 .thenApply(found -> found.stream().flatMap(Optional::stream).toList());
     }

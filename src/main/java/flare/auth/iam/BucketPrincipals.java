@@ -17,6 +17,7 @@ import flare.model.setting.SettingRef;
 import flare.model.user.UserInfo;
 import flare.model.user.UserName;
 import flare.util.Json;
+import flare.util.Stages;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -55,10 +56,7 @@ record BucketPrincipals(IdentityStore store) {
 
     private CompletionStage<Void> scan(UserName name, Optional<CanonicalId> holder, String after) {
         return store.read(new Query.ListBuckets(Set.of(), "", after, PAGE_SIZE))
-                .thenCompose(page -> CompletableFuture.allOf(page.buckets().stream()
-                                .map(bucket ->
-                                        update(bucket.name(), name, holder, 1).toCompletableFuture())
-                                .toArray(CompletableFuture<?>[]::new))
+                .thenCompose(page -> Stages.inParallel(page.buckets(), bucket -> update(bucket.name(), name, holder, 1))
                         .thenCompose(done -> page.next()
                                 .map(next -> scan(name, holder, next))
                                 .orElseGet(CompletableFuture::allOf)));
