@@ -6,16 +6,13 @@ import flare.config.oidc.ProviderSettings;
 import flare.model.user.GroupInfo;
 import flare.model.user.GroupName;
 import flare.model.user.TrustRule;
-import flare.model.user.UserInfo;
 import flare.model.user.UserName;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
 
@@ -39,7 +36,7 @@ public final class ProviderMappingCheck implements Check {
 
     @Override
     public CompletionStage<List<Finding>> run() {
-        return users.policies().listGroups().thenCombine(checkRules("", new TreeMap<>()), (groups, ofRules) -> {
+        return users.policies().listGroups().thenCombine(checkRules(), (groups, ofRules) -> {
             Set<GroupName> existing = groups.stream().map(GroupInfo::name).collect(Collectors.toSet());
             List<Finding> findings = new ArrayList<>();
             settings.providers().forEach((name, provider) -> {
@@ -70,17 +67,14 @@ public final class ProviderMappingCheck implements Check {
     }
 
     /** Returns findings by subject: one for each unknown provider, and one for each user with a rule that is too broad. */
-    private CompletionStage<Map<String, Finding>> checkRules(String after, SortedMap<String, Finding> found) {
-        return users.list(after, PAGE_SIZE).thenCompose(page -> {
-            for (UserInfo user : page.users()) {
-                for (TrustRule rule : user.trustRules()) {
-                    checkRule(user.name(), rule).ifPresent(finding -> found.putIfAbsent(finding.subject(), finding));
-                }
-            }
-            return page.next().isEmpty()
-                    ? CompletableFuture.completedStage(found)
-                    : checkRules(page.next().get(), found);
-        });
+    private CompletionStage<Map<String, Finding>> checkRules() {
+        Map<String, Finding> found = new TreeMap<>();
+        return users.forEach(
+                        PAGE_SIZE,
+                        user -> user.trustRules().stream()
+                                .flatMap(rule -> checkRule(user.name(), rule).stream())
+                                .forEach(finding -> found.putIfAbsent(finding.subject(), finding)))
+                .thenApply(done -> found);
     }
 
     private Optional<Finding> checkRule(UserName user, TrustRule rule) {

@@ -7,7 +7,6 @@ import flare.model.user.UserName;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** Finds local users that an operator has probably created for a person who had not logged in through a provider yet. */
@@ -51,18 +50,12 @@ public final class ProviderNameCheck implements Check {
 
     @Override
     public CompletionStage<List<Finding>> run() {
-        return scan("", new ArrayList<>()).thenApply(Finding::limit);
-    }
-
-    private CompletionStage<List<Finding>> scan(String after, List<Finding> found) {
-        return users.list(after, PAGE_SIZE).thenCompose(page -> {
-            page.users().stream()
-                    .filter(ProviderNameCheck::isLocalWithoutCredentials)
-                    .flatMap(user -> describe(user.name(), settings).stream())
-                    .forEach(found::add);
-            return page.next().isEmpty()
-                    ? CompletableFuture.completedStage(found)
-                    : scan(page.next().get(), found);
-        });
+        List<Finding> found = new ArrayList<>();
+        return users.forEach(PAGE_SIZE, user -> {
+                    if (isLocalWithoutCredentials(user)) {
+                        describe(user.name(), settings).ifPresent(found::add);
+                    }
+                })
+                .thenApply(done -> Finding.limit(found));
     }
 }

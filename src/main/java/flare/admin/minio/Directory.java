@@ -10,7 +10,6 @@ import flare.model.user.UserInfo;
 import flare.model.user.UserName;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
@@ -60,15 +59,7 @@ final class Directory {
 
     /** Converts each user as its page arrives, so that the inline policies of all users are never held at once. */
     <T> CompletionStage<List<T>> mapAllUsers(Function<UserInfo, T> convert) {
-        return mapUsersAfter("", convert, new ArrayList<>());
-    }
-
-    private <T> CompletionStage<List<T>> mapUsersAfter(String after, Function<UserInfo, T> convert, List<T> found) {
-        return users.list(after, PAGE_SIZE).thenCompose(page -> {
-            page.users().stream().map(convert).forEach(found::add);
-            return page.next().isEmpty()
-                    ? CompletableFuture.completedFuture(found)
-                    : mapUsersAfter(page.next().get(), convert, found);
-        });
+        List<T> found = new ArrayList<>();
+        return users.forEach(PAGE_SIZE, user -> found.add(convert.apply(user))).thenApply(done -> found);
     }
 }

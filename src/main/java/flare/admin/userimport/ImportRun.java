@@ -4,7 +4,7 @@ import static flare.admin.userimport.Report.await;
 
 import flare.admin.userimport.IamExport.ServiceAccount;
 import flare.auth.iam.UserService;
-import flare.auth.iam.UserService.UserPage;
+import flare.metadata.Query.UserPage;
 import flare.model.CanonicalId;
 import flare.model.Fault;
 import flare.model.FlareException;

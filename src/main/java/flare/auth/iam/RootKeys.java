@@ -41,8 +41,13 @@ public final class RootKeys {
      * before adding such a key. It reads the keys before the record, so it never disables a key of this name.
      */
     public CompletionStage<Void> bindTo(String rootName) {
-        return findHolders("", new ArrayList<>())
-                .thenCompose(holders -> holders.isEmpty()
+        List<UserInfo> holders = new ArrayList<>();
+        return users.forEach(PAGE_SIZE, user -> {
+                    if (isHolder(user)) {
+                        holders.add(user);
+                    }
+                })
+                .thenCompose(done -> holders.isEmpty()
                         ? CompletableFuture.allOf()
                         : cursors.read(RECORD).thenCompose(recorded -> rebind(holders, recorded.position(), rootName)));
     }
@@ -71,16 +76,8 @@ public final class RootKeys {
                         accessKey));
     }
 
-    private CompletionStage<List<UserInfo>> findHolders(String after, List<UserInfo> found) {
-        return users.list(after, PAGE_SIZE).thenCompose(page -> {
-            page.users().stream()
-                    .filter(user -> user.origin().isEmpty())
-                    .filter(user -> user.name().equals(USER)
-                            || user.profile().displayName().equals(Optional.of(DISPLAY_NAME)))
-                    .forEach(found::add);
-            return page.next()
-                    .map(next -> findHolders(next, found))
-                    .orElseGet(() -> CompletableFuture.completedFuture(found));
-        });
+    private static boolean isHolder(UserInfo user) {
+        return user.origin().isEmpty()
+                && (user.name().equals(USER) || user.profile().displayName().equals(Optional.of(DISPLAY_NAME)));
     }
 }

@@ -25,12 +25,12 @@ import flare.model.user.UserProfile;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.InstantSource;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 
 /**
  * Manages users and their access keys and policies. Reads are linearizable, so a key stops working as soon as its
@@ -97,8 +97,22 @@ public final class UserService {
     }
 
     /** Lists users by name, starting after {@code after}, which may be empty. The limit must be at least 1. */
-    public CompletionStage<UserPage> list(String after, int limit) {
-        return store.read(new Query.ListUsers(after, limit)).thenApply(page -> new UserPage(page.users(), page.next()));
+    public CompletionStage<Query.UserPage> list(String after, int limit) {
+        return store.read(new Query.ListUsers(after, limit));
+    }
+
+    /** Visits the users page by page, so that the inline policies of all users are never held at once. */
+    public CompletionStage<Void> forEach(int pageSize, Consumer<UserInfo> visitor) {
+        return forEachAfter("", pageSize, visitor);
+    }
+
+    private CompletionStage<Void> forEachAfter(String after, int pageSize, Consumer<UserInfo> visitor) {
+        return list(after, pageSize).thenCompose(page -> {
+            page.users().forEach(visitor);
+            return page.next()
+                    .map(next -> forEachAfter(next, pageSize, visitor))
+                    .orElseGet(CompletableFuture::allOf);
+        });
     }
 
     /** Fails with USER_ALREADY_EXISTS (same id or name), ACCESS_KEY_ALREADY_EXISTS or LIMIT_EXCEEDED. */
@@ -297,7 +311,4 @@ public final class UserService {
             return principal.restrictions().keyLimit();
         }
     }
-
-    /** One page of users. {@code next} is the {@code after} value for the next page, or empty on the last page. */
-    public record UserPage(List<UserInfo> users, Optional<String> next) {}
 }

@@ -30,7 +30,7 @@ final class ProviderChanges {
     /** Under a new provider name, a person would get a second user without the first one's Deny or disabled state. */
     CompletionStage<Void> rejectRenaming(String subject, UserService users) {
         Set<String> known = formerNames;
-        return (known == null ? findFormerNames(users, "", new HashSet<>()) : CompletableFuture.completedFuture(known))
+        return (known == null ? findFormerNames(users) : CompletableFuture.completedFuture(known))
                 .thenCompose(names -> CompletableFuture.allOf(names.stream()
                         .map(name -> users.findByOrigin(name, subject)
                                 .thenAccept(found -> found.ifPresent(user -> rejectUserOf(name)))
@@ -38,16 +38,14 @@ final class ProviderChanges {
                         .toArray(CompletableFuture<?>[]::new)));
     }
 
-    private CompletionStage<Set<String>> findFormerNames(UserService users, String after, Set<String> found) {
-        return users.list(after, PAGE_SIZE).thenCompose(page -> {
-            page.users().forEach(user -> user.origin().ifPresent(origin -> found.add(origin.provider())));
-            if (page.next().isPresent()) {
-                return findFormerNames(users, page.next().get(), found);
-            }
-            found.removeAll(configuredNames);
-            formerNames = found;
-            return CompletableFuture.completedFuture(found);
-        });
+    private CompletionStage<Set<String>> findFormerNames(UserService users) {
+        Set<String> found = new HashSet<>();
+        return users.forEach(PAGE_SIZE, user -> user.origin().ifPresent(origin -> found.add(origin.provider())))
+                .thenApply(done -> {
+                    found.removeAll(configuredNames);
+                    formerNames = found;
+                    return found;
+                });
     }
 
     private static void rejectUserOf(String formerName) {
