@@ -8,8 +8,6 @@ import flare.telemetry.audit.RequestTrace;
 import flare.telemetry.audit.TraceFilter;
 import flare.util.Json;
 import flare.util.Stages;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -85,10 +83,6 @@ public record ClusterTrace(RequestTrace local, OtherProcesses others, ClusterSec
     }
 
     private static <T> T parse(byte[] json, Class<T> type) {
-        try {
-            return Json.read(json, type);
-        } catch (IOException e) {
-            throw new UncheckedIOException("its response is not a trace", e);
-        }
+        return PeerCalls.parse(json, type, "a trace");
     }
 }

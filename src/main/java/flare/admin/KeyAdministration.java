@@ -13,10 +13,7 @@ import flare.model.Fault;
 import flare.model.FlareException;
 import flare.model.encryption.NamedKey;
 import flare.object.EncryptionKeys;
-import flare.util.Json;
 import flare.util.Stages;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -194,11 +191,7 @@ public final class KeyAdministration {
     }
 
     private static EncryptionStatus parse(byte[] status) {
-        try {
-            return Json.read(status, EncryptionStatus.class);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        return PeerCalls.parse(status, EncryptionStatus.class, "a status");
     }
 
     private static void requireSame(Optional<String> own, Optional<String> other, Query.SessionInfo session) {
@@ -225,11 +218,7 @@ public final class KeyAdministration {
     }
 
     private static Optional<byte[]> decrypt(ClusterSecret secret, byte[] response) {
-        try {
-            return secret.unwrap(HexFormat.of()
-                    .parseHex(Json.read(response, EncryptedKey.class).key()));
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        EncryptedKey encrypted = PeerCalls.parse(response, EncryptedKey.class, "a key");
+        return secret.unwrap(HexFormat.of().parseHex(encrypted.key()));
     }
 }

@@ -10,6 +10,7 @@ import flare.metadata.Command.OpenSession;
 import flare.util.Json;
 import flare.util.io.RenewingHttpClient;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest.BodyPublishers;
@@ -75,6 +76,15 @@ public final class PeerCalls {
     /** Returns true if the request carries a node token, valid or not. */
     public static boolean isPeerCall(HttpRequest request) {
         return request.getHeader(NodeToken.HEADER).isPresent();
+    }
+
+    /** @param expected what the response should be, such as "a status" */
+    public static <T> T parse(byte[] response, Class<T> type, String expected) {
+        try {
+            return Json.read(response, type);
+        } catch (IOException e) {
+            throw new UncheckedIOException("its response is not " + expected, e);
+        }
     }
 
     /**

@@ -9,9 +9,7 @@ import flare.admin.json.Status;
 import flare.metadata.Command.OpenSession;
 import flare.metadata.Query;
 import flare.model.FlareException;
-import flare.util.Json;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.ConnectException;
 import java.net.URI;
 import java.time.Duration;
@@ -105,12 +103,9 @@ public record PeerReports(MetadataReader reader, PeerCalls calls, SharedSettings
     }
 
     static ProcessReport parse(String name, byte[] json) {
-        try {
-            Details details = Json.read(json, Details.class);
-            return new ProcessReport(name, Json.read(json, Status.class), details.checks(), details.fingerprints());
-        } catch (IOException e) {
-            throw new UncheckedIOException("its response is not a status", e);
-        }
+        Details details = PeerCalls.parse(json, Details.class, "a status");
+        Status status = PeerCalls.parse(json, Status.class, "a status");
+        return new ProcessReport(name, status, details.checks(), details.fingerprints());
     }
 
     private static String nameOf(Query.SessionInfo session) {

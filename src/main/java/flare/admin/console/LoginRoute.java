@@ -49,7 +49,7 @@ final class LoginRoute {
     }
 
     private CompletionStage<HttpResponse> logIn(ConsoleRequest request, byte[] body) {
-        LoginRequest credentials = parse(body);
+        LoginRequest credentials = parse(body, LoginRequest.class);
         String accessKey = credentials.accessKey();
         String secretKey = credentials.secretKey();
         if (logins.isEmpty()) {
@@ -101,10 +101,10 @@ final class LoginRoute {
                 : cause;
     }
 
-    /** Parses the body. The parser's error message is discarded, because it might quote the secret key. */
-    private static LoginRequest parse(byte[] body) {
+    /** Parses the body. The parser's error message is discarded, because it might quote a secret key or an authorization code. */
+    static <T> T parse(byte[] body, Class<T> type) {
         try {
-            return Json.read(body, LoginRequest.class);
+            return Json.read(body, type);
         } catch (IOException e) {
             throw new ConsoleException(400, "The request body is not a JSON object");
         }

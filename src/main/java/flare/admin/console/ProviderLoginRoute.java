@@ -7,8 +7,6 @@ import flare.auth.oidc.OidcException;
 import flare.model.FlareException;
 import flare.telemetry.LogMarkers;
 import flare.telemetry.audit.AuditField;
-import flare.util.Json;
-import java.io.IOException;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -95,7 +93,6 @@ final class ProviderLoginRoute {
                 });
     }
 
-    /** Discards the parser's error message, because it might quote the authorization code. */
     private <T> T parse(ConsoleRequest request, byte[] body, Class<T> type) {
         if (!request.method().equals("POST")) {
             throw ConsoleException.methodNotAllowed("POST", "A login requires the method POST");
@@ -103,11 +100,7 @@ final class ProviderLoginRoute {
         if (logins.isEmpty()) {
             throw new ConsoleException(400, "This server has no credentials, so no login is required");
         }
-        try {
-            return Json.read(body, type);
-        } catch (IOException e) {
-            throw new ConsoleException(400, "The request body is not a JSON object");
-        }
+        return LoginRoute.parse(body, type);
     }
 
     private static String require(String field, @Nullable String value) {

@@ -30,7 +30,6 @@ import flare.telemetry.audit.AuditField;
 import flare.util.Lazy;
 import java.time.Clock;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -61,10 +60,6 @@ public final class AdminPort {
     private static final AttributeKey<Boolean> DELEGATED = AttributeKey.create("delegated", Boolean.class);
 
     private static final Pattern DRY_RUN = Pattern.compile("(?i)(^|&)dry[-_]?run(=(?!false(&|$))|&|$)");
-
-    /** The limits of the paths that accept a larger body than usual. */
-    private static final Map<String, Long> LARGE_BODY_BYTES = Map.of(
-            ApplyRoutes.PATH, ApplyRoutes.MAX_BODY_BYTES, UserImportRoutes.PATH, UserImportRoutes.MAX_BODY_BYTES);
 
     private final ActorSystem<?> system;
     private final AdminAccess access;
@@ -138,8 +133,7 @@ public final class AdminPort {
                 new RaftRoutes(api.raft()),
                 new S3AddressRoute(s3),
                 new SettingsRoutes(api.settings()),
-                new WorkerRoutes(api.work(), slow),
-                new RecodeRoutes(api.recode()),
+                new WorkerRoutes(api.work(), api.recode(), slow),
                 new EventRoutes(new EventAdministration(api.reader(), Clock.systemUTC())),
                 new MetadataRoutes(api.metadata(), api.recode(), api.work(), slow),
                 new BucketRoutes(api.buckets(), api.space(), api.reader()),
@@ -155,9 +149,8 @@ public final class AdminPort {
                 new GroupRoutes(api.identity().groups(), api.reader()),
                 new TargetRoutes(
                         new TargetAdministration(api.reader(), api.replication()), blocking(system), api.reader()),
-                new ApplyRoutes(api.declarations(), slow),
+                new ApplyRoutes(api.declarations(), api.userImports(), slow),
                 new ReplicationRoutes(api.replication(), slow, blocking(system)),
-                new UserImportRoutes(api.userImports(), slow),
                 new EncryptionRoutes(api.keys(), blocking(system)));
     }
 
@@ -206,7 +199,7 @@ public final class AdminPort {
 
     private CompletionStage<HttpResponse> handle(HttpRequest request, Function<HttpRequest, Verdict> check) {
         // The body is read before the routes check access, so only an authorized caller may send a large one.
-        Long large = LARGE_BODY_BYTES.get(request.getUri().path());
+        Long large = ApplyRoutes.MAX_BODY_BYTES.get(request.getUri().path());
         long maxBytes = large != null && check.apply(request) == Verdict.GRANTED ? large : AdminBody.MAX_BYTES;
         // Remove the Accept header so that Pekko never responds with 406. Every response has a fixed media type.
         HttpRequest prepared = AdminBody.attach(request, maxBytes, system).removeHeader("Accept");
@@ -257,7 +250,7 @@ public final class AdminPort {
     private static boolean wouldIgnoreDryRun(HttpRequest request) {
         Uri uri = request.getUri();
         return !request.method().isSafe()
-                && !List.of(ApplyRoutes.PATH, UserImportRoutes.PATH, MetadataRoutes.CONFIRM_TIME)
+                && !List.of(ApplyRoutes.APPLY, ApplyRoutes.IMPORT, MetadataRoutes.CONFIRM_TIME)
                         .contains(uri.path())
                 && DRY_RUN.matcher(uri.rawQueryString().orElse("")).find();
     }

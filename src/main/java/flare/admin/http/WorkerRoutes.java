@@ -1,15 +1,18 @@
 package flare.admin.http;
 
 import flare.admin.BackgroundWork;
+import flare.admin.RecodeAdministration;
 import org.apache.pekko.http.javadsl.server.Route;
 
-/** Background work: repair, scrub, lifecycle, rebalance and reclaim. */
+/** Background work: repair, scrub, lifecycle, rebalance, recoding and reclaim. */
 final class WorkerRoutes extends AdminRoutes {
     private final BackgroundWork work;
+    private final RecodeAdministration recode;
     private final SlowResponses slow;
 
-    WorkerRoutes(BackgroundWork work, SlowResponses slow) {
+    WorkerRoutes(BackgroundWork work, RecodeAdministration recode, SlowResponses slow) {
         this.work = work;
+        this.recode = recode;
         this.slow = slow;
     }
 
@@ -21,6 +24,9 @@ final class WorkerRoutes extends AdminRoutes {
                 getJson("/admin/rebalance", work::rebalance),
                 postJson("/admin/rebalance/start", () -> work.setRebalance(true)),
                 postJson("/admin/rebalance/cancel", () -> work.setRebalance(false)),
+                getJson("/admin/recode", recode::status),
+                postJson("/admin/recode/start", recode::start),
+                postJson("/admin/recode/cancel", recode::cancel),
                 at("/admin/reclaim", () -> post(() -> slow.complete(work.reclaimNow()))));
         return work.pausable().stream().map(this::statusPauseResume).reduce(specific, Route::orElse);
     }
