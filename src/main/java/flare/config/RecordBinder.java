@@ -6,6 +6,8 @@ import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigObject;
 import com.typesafe.config.ConfigRenderOptions;
 import com.typesafe.config.ConfigValue;
+import flare.config.oidc.OidcSettings;
+import flare.config.oidc.ProviderSettings;
 import flare.config.value.Inlined;
 import flare.config.value.NotAllowedException;
 import flare.config.value.Secret;
@@ -13,9 +15,7 @@ import flare.config.value.ValueReader;
 import flare.model.text.Spelling;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.InvocationTargetException;
-import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;
-import java.lang.reflect.Type;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.Locale;
@@ -30,16 +30,17 @@ import org.jspecify.annotations.Nullable;
  */
 final class RecordBinder {
 
-    private final String root;
+    private final Config whole;
 
-    /** @param root the path that precedes each key in messages, such as {@code flare} */
-    RecordBinder(String root) {
-        this.root = root;
+    /** @param whole the value of a component of the type {@link Config}, which has no key */
+    RecordBinder(Config whole) {
+        this.whole = whole;
     }
 
-    <T extends Record> T bind(Config block, Class<T> type) {
-        rejectUnknownKeys(block, type, root);
-        return bindAt(block, type, root);
+    /** @param path the path that precedes each key in messages, such as {@code flare} */
+    <T extends Record> T bind(Config block, Class<T> type, String path) {
+        rejectUnknownKeys(block, type, path);
+        return bindAt(block, type, path);
     }
 
     private <T extends Record> T bindAt(Config block, Class<T> type, String path) {
@@ -51,6 +52,9 @@ final class RecordBinder {
         try {
             return constructor(type).newInstance(values);
         } catch (InvocationTargetException e) {
+            if (e.getCause() instanceof InvalidSettingException invalid) {
+                throw invalid;
+            }
             if (e.getCause() instanceof NotAllowedException notAllowed) {
                 throw invalidValue(
                         block, path, notAllowed.key(), keys(type).get(notAllowed.key()), notAllowed.allowed());
@@ -77,9 +81,12 @@ final class RecordBinder {
         if (component.isAnnotationPresent(Inlined.class)) {
             return bindAt(block, component.getType().asSubclass(Record.class), path);
         }
+        if (component.getType() == Config.class) {
+            return whole;
+        }
         String key = key(component);
-        if (component.getType() == Map.class) {
-            return bindNamedBlocks(block.root().get(key), component, path + "." + key);
+        if (component.getType() == OidcSettings.class) {
+            return bindProviders(block.root().get(key), path + "." + key);
         }
         if (isBlock(component)) {
             return bindAt(block.getConfig(key), component.getType().asSubclass(Record.class), path + "." + key);
@@ -95,13 +102,11 @@ final class RecordBinder {
     }
 
     /** Binds blocks that the operator names. The one block of this kind in reference.conf provides the defaults. */
-    private Map<String, Record> bindNamedBlocks(@Nullable ConfigValue value, RecordComponent component, String path) {
-        Type element = ((ParameterizedType) component.getGenericType()).getActualTypeArguments()[1];
-        Class<? extends Record> type = ((Class<?>) element).asSubclass(Record.class);
+    private OidcSettings bindProviders(@Nullable ConfigValue value, String path) {
         if (!(value instanceof ConfigObject blocks)) {
             throw notAllowed(path, render(value), "a block of settings { … }");
         }
-        Map<String, Record> bound = new LinkedHashMap<>();
+        Map<String, ProviderSettings> bound = new LinkedHashMap<>();
         blocks.forEach((name, named) -> {
             if (!(named instanceof ConfigObject object)) {
                 throw new InvalidSettingException(
@@ -109,13 +114,18 @@ final class RecordBinder {
                                 + "." + referenceBlock(path).getKey() + "." + name);
             }
             Config settings = object.toConfig();
-            if (!settings.root().keySet().containsAll(keys(type).keySet())) {
+            if (!settings.root()
+                    .keySet()
+                    .containsAll(keys(ProviderSettings.class).keySet())) {
                 settings = settings.withFallback(referenceBlock(path).getValue());
             }
-            rejectUnknownKeys(settings, type, path + "." + name);
-            bound.put(name, bindAt(settings, type, path + "." + name));
+            bound.put(name, bind(settings, ProviderSettings.class, path + "." + name));
         });
-        return bound;
+        try {
+            return OidcSettings.of(bound);
+        } catch (IllegalArgumentException e) {
+            throw new InvalidSettingException(String.valueOf(e.getMessage()));
+        }
     }
 
     private static Map.Entry<String, ConfigValue> referenceBlock(String path) {
@@ -171,7 +181,7 @@ final class RecordBinder {
         for (RecordComponent component : type.getRecordComponents()) {
             if (component.isAnnotationPresent(Inlined.class)) {
                 keys.putAll(keys(component.getType()));
-            } else {
+            } else if (component.getType() != Config.class) {
                 keys.put(key(component), component);
             }
         }
@@ -179,7 +189,8 @@ final class RecordBinder {
     }
 
     private static boolean isBlock(RecordComponent component) {
-        return component.getType().isRecord() && !ValueReader.isValue(component.getType());
+        Class<?> type = component.getType();
+        return type.isRecord() && type != OidcSettings.class && !ValueReader.isValue(type);
     }
 
     private static String key(RecordComponent component) {

@@ -4,12 +4,10 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigFactory;
 import flare.config.oidc.OidcSettings;
-import flare.config.oidc.ProviderSettings;
 import flare.config.value.Inlined;
 import java.net.URI;
 import java.time.Duration;
 import java.util.Locale;
-import java.util.Map;
 
 /**
  * The validated settings of a process. Each is described in {@code reference.conf}.
@@ -17,9 +15,9 @@ import java.util.Map;
  * @param config the whole resolved configuration, for libraries such as Pekko that read their own part of it
  */
 public record Settings(
-        NodeSettings node,
-        ObjectSettings object,
-        CodingSettings coding,
+        @Inlined NodeSettings node,
+        @Inlined ObjectSettings object,
+        @Inlined CodingSettings coding,
         HttpSettings http,
         S3Settings s3,
         AdminSettings admin,
@@ -145,41 +143,7 @@ public record Settings(
     private static Settings bind(Config given) {
         Config config =
                 DiskDefaults.apply(PeerDefaults.apply(DeclareSettings.joinBuckets(given), new LocalHost.Actual()));
-        Block block = new RecordBinder(ROOT).bind(block(config), Block.class);
-        return new Settings(
-                block.node,
-                block.object,
-                block.coding,
-                block.http,
-                block.s3,
-                block.admin,
-                block.console,
-                block.raft,
-                block.session,
-                block.data,
-                block.placement,
-                block.health,
-                block.repair,
-                block.scrub,
-                block.lifecycle,
-                block.changes,
-                block.log,
-                block.audit,
-                block.nodesTls,
-                block.encryption,
-                block.declare,
-                block.warmUp,
-                block.backup,
-                providers(block),
-                config);
-    }
-
-    private static OidcSettings providers(Block block) {
-        try {
-            return OidcSettings.of(block.oidc);
-        } catch (IllegalArgumentException e) {
-            throw new InvalidSettingException(String.valueOf(e.getMessage()));
-        }
+        return new RecordBinder(config).bind(block(config), Settings.class, ROOT);
     }
 
     /** Returns true if the operator did not set the key, and its default was derived from {@code flare.disks}. */
@@ -204,30 +168,4 @@ public record Settings(
                     "'" + ROOT + "' must be a block of settings, such as flare { http.port = 8000 }");
         }
     }
-
-    record Block(
-            @Inlined NodeSettings node,
-            @Inlined ObjectSettings object,
-            @Inlined CodingSettings coding,
-            HttpSettings http,
-            S3Settings s3,
-            AdminSettings admin,
-            ConsoleSettings console,
-            RaftSettings raft,
-            SessionSettings session,
-            DataSettings data,
-            PlacementSettings placement,
-            HealthSettings health,
-            RepairSettings repair,
-            ScrubSettings scrub,
-            LifecycleSettings lifecycle,
-            ChangeSettings changes,
-            LogSettings log,
-            AuditSettings audit,
-            NodeTlsSettings nodesTls,
-            EncryptionSettings encryption,
-            DeclareSettings declare,
-            WarmUpSettings warmUp,
-            BackupSettings backup,
-            Map<String, ProviderSettings> oidc) {}
 }

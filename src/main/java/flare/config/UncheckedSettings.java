@@ -68,7 +68,7 @@ public final class UncheckedSettings {
     /** Validates only the section {@code flare.raft}. */
     public RaftSettings raft() {
         try {
-            return new RecordBinder("flare.raft").bind(config.getConfig("flare.raft"), RaftSettings.class);
+            return new RecordBinder(config).bind(config.getConfig("flare.raft"), RaftSettings.class, "flare.raft");
         } catch (ConfigException e) {
             throw HoconErrors.explain(e);
         }

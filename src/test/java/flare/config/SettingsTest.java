@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigObject;
+import flare.config.oidc.OidcSettings;
 import flare.config.oidc.ProviderSettings;
 import flare.config.value.Inlined;
 import flare.model.ByteSize;
@@ -62,7 +63,7 @@ class SettingsTest {
         Set<String> keys = new TreeSet<>();
         collectKeys(ConfigFactory.defaultReference().getObject("flare"), "", keys);
         Set<String> components = new TreeSet<>();
-        collectComponents(Settings.Block.class, "", components);
+        collectComponents(Settings.class, "", components);
 
         assertThat(components).isEqualTo(keys);
     }
@@ -353,11 +354,11 @@ class SettingsTest {
             String key = component.getName().replaceAll("([A-Z])", "-$1").toLowerCase(Locale.ROOT);
             if (component.isAnnotationPresent(Inlined.class)) {
                 collectComponents(component.getType(), path, keys);
-            } else if (component.getType() == Map.class) {
+            } else if (component.getType() == OidcSettings.class) {
                 collectComponents(ProviderSettings.class, path + key + ".sso.", keys);
             } else if (component.getType().isRecord() && component.getType() != ByteSize.class) {
                 collectComponents(component.getType(), path + key + ".", keys);
-            } else {
+            } else if (component.getType() != Config.class) {
                 keys.add(path + key);
             }
         }
