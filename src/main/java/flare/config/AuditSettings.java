@@ -39,14 +39,12 @@ public record AuditSettings(
             if (url.isPresent() && !isHttpUrl(url.get())) {
                 throw new NotAllowedException(
                         "url",
-                        "(not shown)",
                         "an http or https URL such as https://logs.example.com/flare, with no underscore in the host"
                                 + " name. Put credentials in flare.audit.webhook.authorization");
             }
             authorization = authorization.map(SecretFile::clean);
             if (authorization.isPresent() && !authorization.get().matches("[ -~]+")) {
-                throw new NotAllowedException(
-                        "authorization", "(not shown)", "one line of ASCII text, such as \"Bearer TOKEN\"");
+                throw new NotAllowedException("authorization", "one line of ASCII text, such as \"Bearer TOKEN\"");
             }
             Allowed.between("batch-size", batchSize, 1, 10_000);
             Allowed.positive("timeout", timeout);

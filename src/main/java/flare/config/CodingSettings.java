@@ -16,7 +16,7 @@ public record CodingSettings(String coding, Domain failureDomain) {
         try {
             CodingChoice.parse(coding);
         } catch (IllegalArgumentException invalid) {
-            throw new NotAllowedException("coding", coding, CodingChoice.ALLOWED);
+            throw new NotAllowedException("coding", CodingChoice.ALLOWED);
         }
     }
 

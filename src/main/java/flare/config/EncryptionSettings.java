@@ -29,11 +29,10 @@ public record EncryptionSettings(
         if (staticKeyFile
                 .filter(path -> path.toString().matches("(?s).*:[A-Za-z0-9+/]{40,43}=.*"))
                 .isPresent()) {
-            throw new NotAllowedException("static-key-file", "(not shown)", "the path of a file, not the key itself");
+            throw new NotAllowedException("static-key-file", "the path of a file, not the key itself");
         }
         if (staticKey.isPresent() && staticKeyFile.isPresent()) {
-            throw new NotAllowedException(
-                    "static-key-file", staticKeyFile.get(), "only one of static-key and static-key-file");
+            throw new NotAllowedException("static-key-file", "only one of static-key and static-key-file");
         }
     }
 

@@ -3,6 +3,7 @@ package flare.config;
 import com.typesafe.config.ConfigException;
 import java.io.FileNotFoundException;
 import java.util.List;
+import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -36,6 +37,15 @@ public final class HoconErrors {
     private static final Pattern LINE = Pattern.compile(": (\\d+(-\\d+)?)$");
 
     private HoconErrors() {}
+
+    /** Reads from a configuration, and throws {@link InvalidSettingException} instead of the library's exceptions. */
+    static <T> T explaining(Supplier<T> read) {
+        try {
+            return read.get();
+        } catch (ConfigException e) {
+            throw explain(e);
+        }
+    }
 
     static InvalidSettingException explain(ConfigException failure) {
         return new InvalidSettingException("Cannot read the settings: " + describe(failure));

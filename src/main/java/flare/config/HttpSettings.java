@@ -37,9 +37,7 @@ public record HttpSettings(
         Allowed.port("port", port);
         if (publicUrl.filter(url -> !isOrigin(url)).isPresent()) {
             throw new NotAllowedException(
-                    "public-url",
-                    publicUrl.get(),
-                    "a URL with only scheme, host and port, such as https://s3.example.com");
+                    "public-url", "a URL with only scheme, host and port, such as https://s3.example.com");
         }
         Allowed.atLeast("max-connections", maxConnections, 1);
         Allowed.atLeast("max-list-page", maxListPage, 1);
@@ -48,12 +46,11 @@ public record HttpSettings(
         Allowed.positive("idle-timeout", idleTimeout);
         Allowed.positive("long-answer-after", longAnswerAfter);
         if (stallTimeout.compareTo(idleTimeout) >= 0) {
-            throw new NotAllowedException(
-                    "stall-timeout", stallTimeout, "less than idle-timeout = " + Durations.format(idleTimeout));
+            throw new NotAllowedException("stall-timeout", "less than idle-timeout = " + Durations.format(idleTimeout));
         }
         if (longAnswerAfter.compareTo(idleTimeout) >= 0) {
             throw new NotAllowedException(
-                    "long-answer-after", longAnswerAfter, "less than idle-timeout = " + Durations.format(idleTimeout));
+                    "long-answer-after", "less than idle-timeout = " + Durations.format(idleTimeout));
         }
         trustedProxies = List.copyOf(trustedProxies);
     }

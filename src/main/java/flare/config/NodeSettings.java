@@ -43,7 +43,7 @@ public record NodeSettings(
 
     public NodeSettings {
         if (roles.isEmpty()) {
-            throw new NotAllowedException("roles", "[]", "[api], [data] or [api, data]");
+            throw new NotAllowedException("roles", "[api], [data] or [api, data]");
         }
         Allowed.notBlank("data-dir", dataDir.toString(), "the path of a directory");
         Allowed.positive("cluster-secret-reload-interval", clusterSecretReloadInterval);
@@ -52,31 +52,25 @@ public record NodeSettings(
         if (disks.isEmpty() && !metadataDirs.isEmpty()) {
             throw new NotAllowedException(
                     "metadata-dirs",
-                    metadataDirs,
                     "no value unless flare.disks is set. Without disks, the metadata is in flare.data-dir");
         }
         if (peers.isEmpty() && advertise.isPresent()) {
-            throw new NotAllowedException("advertise", advertise.get(), "no value unless flare.peers is set");
+            throw new NotAllowedException("advertise", "no value unless flare.peers is set");
         }
         if (!peers.isEmpty() && !roles.containsAll(Set.of(Role.API, Role.DATA))) {
-            throw new NotAllowedException("roles", roles, "[api, data], because flare.peers is set");
+            throw new NotAllowedException("roles", "[api, data], because flare.peers is set");
         }
         for (URI url : dataNodes) {
             boolean http = "http".equals(url.getScheme()) || "https".equals(url.getScheme());
             if (!http || url.getHost() == null || url.getPort() <= 0) {
-                throw new NotAllowedException(
-                        "data-nodes", dataNodes, "URLs with a port, such as http://10.0.0.7:9000");
+                throw new NotAllowedException("data-nodes", "URLs with a port, such as http://10.0.0.7:9000");
             }
         }
         if (clusterSecret.isPresent() && clusterSecretFile.isPresent()) {
-            throw new NotAllowedException(
-                    "cluster-secret-file",
-                    clusterSecretFile.get(),
-                    "only one of cluster-secret and cluster-secret-file");
+            throw new NotAllowedException("cluster-secret-file", "only one of cluster-secret and cluster-secret-file");
         }
         if (clusterSecret.isPresent() && clusterSecret.get().length() < MIN_SECRET.bytes()) {
-            throw new NotAllowedException(
-                    "cluster-secret", "(not shown)", "at least " + MIN_SECRET.bytes() + " random characters");
+            throw new NotAllowedException("cluster-secret", "at least " + MIN_SECRET.bytes() + " random characters");
         }
     }
 

@@ -19,7 +19,7 @@ public record NodeTlsSettings(
     public NodeTlsSettings {
         if (ca.isPresent() || certificate.isPresent() || key.isPresent()) {
             if (auto) {
-                throw new NotAllowedException("auto", true, "false if ca, certificate or key is set");
+                throw new NotAllowedException("auto", "false if ca, certificate or key is set");
             }
             needed("ca", ca, "the CA certificate file");
             needed("certificate", certificate, "this process's certificate file");
@@ -30,8 +30,7 @@ public record NodeTlsSettings(
 
     private static void needed(String name, Optional<Path> file, String what) {
         if (file.isEmpty()) {
-            throw new NotAllowedException(
-                    name, "null", what + ", because ca, certificate and key must be set together");
+            throw new NotAllowedException(name, what + ", because ca, certificate and key must be set together");
         }
     }
 

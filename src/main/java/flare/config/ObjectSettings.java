@@ -48,25 +48,22 @@ public record ObjectSettings(
         if (chunkSize.bytes() < MIN_CHUNK.bytes()
                 || chunkSize.bytes() > MAX_CHUNK.bytes()
                 || chunkSize.bytes() % MIN_CHUNK.bytes() != 0) {
-            throw new NotAllowedException("chunk-size", chunkSize, "a multiple of 64KiB up to 64MiB");
+            throw new NotAllowedException("chunk-size", "a multiple of 64KiB up to 64MiB");
         }
         Allowed.atLeast("copies", copies, 1);
         if (writeQuorum < 0 || writeQuorum > copies) {
             throw new NotAllowedException(
-                    "write-quorum",
-                    writeQuorum,
-                    "0 (a majority) or a number from 1 to the value of copies (" + copies + ")");
+                    "write-quorum", "0 (a majority) or a number from 1 to the value of copies (" + copies + ")");
         }
         Allowed.atMost("inline-limit", inlineLimit, MAX_INLINE, "64KiB");
         Allowed.positive("min-part-size", minPartSize);
         Allowed.positive("max-copy-size", maxCopySize);
         Allowed.atLeast("max-uploads", maxUploads, 1);
         if (uploadMemory.bytes() != 0 && uploadMemory.bytes() < MIN_UPLOAD_MEMORY.bytes()) {
-            throw new NotAllowedException("upload-memory", uploadMemory, "0 (a quarter of the heap) or at least 16MiB");
+            throw new NotAllowedException("upload-memory", "0 (a quarter of the heap) or at least 16MiB");
         }
         if (downloadMemory.bytes() != 0 && downloadMemory.bytes() < MIN_DOWNLOAD_MEMORY.bytes()) {
-            throw new NotAllowedException(
-                    "download-memory", downloadMemory, "0 (a share of the heap) or at least 32MiB");
+            throw new NotAllowedException("download-memory", "0 (a share of the heap) or at least 32MiB");
         }
         Allowed.atLeast("upload-chunks-in-flight", uploadChunksInFlight, 1);
         Allowed.atLeast("read-ahead", readAhead, 0);
@@ -76,7 +73,7 @@ public record ObjectSettings(
         Allowed.positive("read-stall-timeout", readStallTimeout);
         Allowed.positive("read-hedge-after", readHedgeAfter);
         if (readHedgePercent < 0 || readHedgePercent > 100) {
-            throw new NotAllowedException("read-hedge-percent", readHedgePercent, "0 (never) to 100");
+            throw new NotAllowedException("read-hedge-percent", "0 (never) to 100");
         }
     }
 

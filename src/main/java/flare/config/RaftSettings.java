@@ -44,16 +44,15 @@ public record RaftSettings(
         if (join && (peers.isEmpty() || peer.isEmpty())) {
             throw new NotAllowedException(
                     "join",
-                    true,
                     "false unless raft.peers (the group to join) and raft.peer (this process's " + "name) are set");
         }
         if (electionTimeoutMin.compareTo(electionTimeoutMax) >= 0) {
-            throw new NotAllowedException("election-timeout-min", electionTimeoutMin, "less than election-timeout-max");
+            throw new NotAllowedException("election-timeout-min", "less than election-timeout-max");
         }
         Allowed.positive("election-timeout-min", electionTimeoutMin);
         Allowed.positive("read-timeout", readTimeout);
         if (joinSilence.compareTo(electionTimeoutMax) <= 0) {
-            throw new NotAllowedException("join-silence", joinSilence, "more than election-timeout-max");
+            throw new NotAllowedException("join-silence", "more than election-timeout-max");
         }
         Allowed.atLeast("max-pending", maxPending, 1);
         Allowed.atLeast("max-entry-commands", maxEntryCommands, 1);
@@ -65,11 +64,11 @@ public record RaftSettings(
         Allowed.share("reserve", reserve);
         if (stateWriteBuffer.bytes() != 0 && stateWriteBuffer.bytes() < MIN_STATE_MEMORY.bytes()) {
             throw new NotAllowedException(
-                    "state-write-buffer", stateWriteBuffer, "0 (automatic) or at least " + MIN_STATE_MEMORY.format());
+                    "state-write-buffer", "0 (automatic) or at least " + MIN_STATE_MEMORY.format());
         }
         if (stateBlockCache.bytes() != 0 && stateBlockCache.bytes() < MIN_STATE_MEMORY.bytes()) {
             throw new NotAllowedException(
-                    "state-block-cache", stateBlockCache, "0 (automatic) or at least " + MIN_STATE_MEMORY.format());
+                    "state-block-cache", "0 (automatic) or at least " + MIN_STATE_MEMORY.format());
         }
     }
 

@@ -43,47 +43,39 @@ public record S3Settings(
             List.of("BucketOwnerEnforced", "BucketOwnerPreferred", "ObjectWriter");
 
     public S3Settings {
-        domain = List.copyOf(domain);
-        for (String name : domain) {
-            if (!HOST_NAME.matcher(name).matches()) {
-                throw new NotAllowedException(
-                        "domain", name, "lower-case host names without scheme or port, such as s3.example.com");
-            }
-        }
-        websiteDomain = List.copyOf(websiteDomain);
+        domain = Allowed.matching(
+                "domain", domain, HOST_NAME, "lower-case host names without scheme or port, such as s3.example.com");
+        websiteDomain = Allowed.matching(
+                "website-domain",
+                websiteDomain,
+                HOST_NAME,
+                "lower-case host names without scheme or port, such as web.example.com");
         for (String name : websiteDomain) {
             checkWebsiteDomain(name, domain);
         }
-        ignoredHeaders = List.copyOf(ignoredHeaders);
-        for (String name : ignoredHeaders) {
-            if (!IGNORABLE_HEADER.matcher(name).matches()) {
-                throw new NotAllowedException(
-                        "ignored-headers", name, "lower-case header names that start with x-amz- or x-minio-");
-            }
-        }
+        ignoredHeaders = Allowed.matching(
+                "ignored-headers",
+                ignoredHeaders,
+                IGNORABLE_HEADER,
+                "lower-case header names that start with x-amz- or x-minio-");
         minioCorsOrigins = List.copyOf(minioCorsOrigins);
-        storageClasses = List.copyOf(storageClasses);
-        for (String name : storageClasses) {
-            if (!STORAGE_CLASS.matcher(name).matches()) {
-                throw new NotAllowedException(
-                        "storage-classes", name, "names of up to 64 letters, digits, _ and -, such as STANDARD_IA");
-            }
-        }
+        storageClasses = Allowed.matching(
+                "storage-classes",
+                storageClasses,
+                STORAGE_CLASS,
+                "names of up to 64 letters, digits, _ and -, such as STANDARD_IA");
         Allowed.notBlank("region", region, "a name such as us-east-1");
         Allowed.positive("clock-skew", clockSkew);
         if (!CanonicalId.isValid(rootId)) {
-            throw new NotAllowedException("root-id", rootId, CanonicalId.LENGTH + " lower-case hexadecimal digits");
+            throw new NotAllowedException("root-id", CanonicalId.LENGTH + " lower-case hexadecimal digits");
         }
         Allowed.notBlank("root-display-name", rootDisplayName, "a name such as root");
         if (!OWNERSHIPS.contains(defaultObjectOwnership)) {
-            throw new NotAllowedException(
-                    "default-object-ownership", defaultObjectOwnership, "one of " + String.join(", ", OWNERSHIPS));
+            throw new NotAllowedException("default-object-ownership", "one of " + String.join(", ", OWNERSHIPS));
         }
         if (rootSecretKey.isPresent() && rootSecretKeyFile.isPresent()) {
             throw new NotAllowedException(
-                    "root-secret-key-file",
-                    rootSecretKeyFile.get(),
-                    "only one of root-secret-key and root-secret-key-file");
+                    "root-secret-key-file", "only one of root-secret-key and root-secret-key-file");
         }
         // Strip surrounding whitespace, such as a trailing newline, as is done for a key read from a file.
         rootAccessKey = rootAccessKey.map(String::strip);
@@ -91,14 +83,11 @@ public record S3Settings(
         boolean hasSecret = rootSecretKey.isPresent() || rootSecretKeyFile.isPresent();
         if (hasSecret && rootAccessKey.isEmpty()) {
             throw new NotAllowedException(
-                    "root-access-key",
-                    "null",
-                    "an access key (FLARE_ROOT_ACCESS_KEY), because the root secret key is set");
+                    "root-access-key", "an access key (FLARE_ROOT_ACCESS_KEY), because the root secret key is set");
         }
         if (!hasSecret && rootAccessKey.isPresent()) {
             throw new NotAllowedException(
                     "root-secret-key",
-                    "null",
                     "a secret key (FLARE_ROOT_SECRET_KEY or FLARE_ROOT_SECRET_KEY_FILE), because "
                             + "root-access-key is set");
         }
@@ -106,15 +95,11 @@ public record S3Settings(
 
     /** Requires separate domains, because a host name must belong either to a website or to the S3 API. */
     private static void checkWebsiteDomain(String name, List<String> apiDomains) {
-        if (!HOST_NAME.matcher(name).matches()) {
-            throw new NotAllowedException(
-                    "website-domain", name, "lower-case host names without scheme or port, such as web.example.com");
-        }
+
         for (String api : apiDomains) {
             if (name.equals(api) || name.endsWith("." + api) || api.endsWith("." + name)) {
                 throw new NotAllowedException(
                         "website-domain",
-                        name,
                         "a domain that does not overlap with " + api + " in flare.s3.domain, such as web.example.com"
                                 + " next to s3.example.com");
             }

@@ -11,7 +11,7 @@ public record SessionSettings(Duration renewEvery, Duration expireAfter, Duratio
     public SessionSettings {
         Allowed.positive("renew-every", renewEvery);
         if (renewEvery.multipliedBy(3).compareTo(expireAfter) > 0) {
-            throw new NotAllowedException("expire-after", expireAfter, "at least three times renew-every");
+            throw new NotAllowedException("expire-after", "at least three times renew-every");
         }
         Allowed.positive("max-read-age", maxReadAge);
     }

@@ -93,11 +93,7 @@ public record Settings(
 
     /** Like {@link #load()}, with overrides in HOCON syntax, such as {@code flare.http.port = 0}. */
     public static Settings load(String overrides) {
-        try {
-            return of(stack(ConfigFactory.parseString(overrides)));
-        } catch (ConfigException e) {
-            throw HoconErrors.explain(e);
-        }
+        return HoconErrors.explaining(() -> of(stack(ConfigFactory.parseString(overrides))));
     }
 
     /** Returns true if {@code flare.peers} is set in the overrides or in any other source. */
@@ -110,16 +106,12 @@ public record Settings(
      * settings is in application.conf, which is not read if {@code -Dconfig.file} is set.
      */
     static Config stack(Config top) {
-        try {
-            ConfigFactory.invalidateCaches();
-            return top.withFallback(ConfigFactory.defaultOverrides())
-                    .withFallback(environment())
-                    .withFallback(SettingsFile.load())
-                    .withFallback(ConfigFactory.defaultReferenceUnresolved())
-                    .resolve(ServiceLinks.hiddenFrom(ConfigFactory.systemEnvironment()));
-        } catch (ConfigException e) {
-            throw HoconErrors.explain(e);
-        }
+        ConfigFactory.invalidateCaches();
+        return HoconErrors.explaining(() -> top.withFallback(ConfigFactory.defaultOverrides())
+                .withFallback(environment())
+                .withFallback(SettingsFile.load())
+                .withFallback(ConfigFactory.defaultReferenceUnresolved())
+                .resolve(ServiceLinks.hiddenFrom(ConfigFactory.systemEnvironment())));
     }
 
     /** Returns the settings that are mapped from environment variables, not yet resolved. */

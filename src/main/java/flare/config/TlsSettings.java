@@ -11,10 +11,10 @@ public record TlsSettings(Optional<Path> certificate, Optional<Path> key, Durati
 
     public TlsSettings {
         if (certificate.isPresent() && key.isEmpty()) {
-            throw new NotAllowedException("key", "null", "the private key file, because certificate is set");
+            throw new NotAllowedException("key", "the private key file, because certificate is set");
         }
         if (key.isPresent() && certificate.isEmpty()) {
-            throw new NotAllowedException("certificate", "null", "the certificate file, because key is set");
+            throw new NotAllowedException("certificate", "the certificate file, because key is set");
         }
         Allowed.positive("reload-interval", reloadInterval);
     }

@@ -33,31 +33,19 @@ public final class UncheckedSettings {
 
     /** Throws {@link InvalidSettingException} for the first invalid setting. */
     public Settings validate() {
-        try {
-            return Settings.of(config);
-        } catch (ConfigException e) {
-            throw HoconErrors.explain(e);
-        }
+        return HoconErrors.explaining(() -> Settings.of(config));
     }
 
     /** Returns true if the operator has set the key. An empty environment variable does not count. */
     public boolean isSet(String key) {
-        try {
-            return config.hasPath(key)
-                    && !"reference.conf".equals(config.getValue(key).origin().resource())
-                    && !"".equals(config.getAnyRef(key));
-        } catch (ConfigException e) {
-            throw HoconErrors.explain(e);
-        }
+        return HoconErrors.explaining(() -> config.hasPath(key)
+                && !"reference.conf".equals(config.getValue(key).origin().resource())
+                && !"".equals(config.getAnyRef(key)));
     }
 
     /** Returns the value of a setting that has a default, as it was written. */
     public String text(String key) {
-        try {
-            return config.getString(key);
-        } catch (ConfigException e) {
-            throw HoconErrors.explain(e);
-        }
+        return HoconErrors.explaining(() -> config.getString(key));
     }
 
     /** Returns a copy with the settings that a server derives from {@code flare.peers}, including this machine's name. */
@@ -67,11 +55,8 @@ public final class UncheckedSettings {
 
     /** Validates only the section {@code flare.raft}. */
     public RaftSettings raft() {
-        try {
-            return new RecordBinder(config).bind(config.getConfig("flare.raft"), RaftSettings.class, "flare.raft");
-        } catch (ConfigException e) {
-            throw HoconErrors.explain(e);
-        }
+        return HoconErrors.explaining(
+                () -> new RecordBinder(config).bind(config.getConfig("flare.raft"), RaftSettings.class, "flare.raft"));
     }
 
     /** Returns a copy in which one setting is overridden by a text or a list. */

@@ -26,7 +26,7 @@ public record WarmUpSettings(When when, Duration limit, boolean cluster) {
     public WarmUpSettings {
         Allowed.positive("limit", limit);
         if (limit.compareTo(MAX_LIMIT) > 0) {
-            throw new NotAllowedException("limit", limit.toSeconds() + "s", "at most 5 minutes");
+            throw new NotAllowedException("limit", "at most 5 minutes");
         }
     }
 }

@@ -1,6 +1,6 @@
 package flare.config.value;
 
-/** Thrown by a settings record for an invalid value. {@code RecordBinder} turns it into a message for the user. */
+/** Thrown by a settings record for an invalid value. {@code RecordBinder} adds the value as it was written. */
 public final class NotAllowedException extends IllegalArgumentException {
 
     private final String key;
@@ -10,8 +10,8 @@ public final class NotAllowedException extends IllegalArgumentException {
      * @param key the HOCON key, relative to the record
      * @param allowed a phrase that follows "expected", such as {@code at least 1}
      */
-    public NotAllowedException(String key, Object value, String allowed) {
-        super(key + " = " + value + " is not allowed: expected " + allowed);
+    public NotAllowedException(String key, String allowed) {
+        super(key + " is not allowed: expected " + allowed);
         this.key = key;
         this.allowed = allowed;
     }
