@@ -148,7 +148,7 @@ final class Handlers {
         this.forms = new FormHandler(objects, leadingSlashes, access.forms(), authorizer, settings, materializer);
         this.access = new AccessHandlers(services, buckets, owners, settings, bodies);
         this.locks = new ObjectLockHandler(services.buckets(), buckets, objects, bodies);
-        this.replicas = new ReplicaHandlers(objects, buckets, bodies);
+        this.replicas = new ReplicaHandlers(objects);
         // A website obeys the bucket's policy even on a server without credentials, because a proxy may publish it.
         Authorizer strict = new Authorization(services, settings.s3(), minio, clock, false);
         this.websites = new Websites(services.buckets(), new AnonymousReader(strict, this::handle), materializer);
@@ -276,15 +276,15 @@ final class Handlers {
             case PUT_NOTIFICATION -> notifications.put(bucket, request);
             case GET_WEBSITE -> configs.website(bucket);
             case PUT_WEBSITE -> configs.setWebsite(bucket, request);
-            case DELETE_WEBSITE -> configs.deleteWebsite(bucket);
+            case DELETE_WEBSITE -> buckets.deleteDocument(bucket, DocumentKind.WEBSITE);
             case LISTEN -> listeners.listen(bucket, request);
             case LIST_CHANGES -> feed.read(bucket, request);
             case GET_FEED -> feed.getConfig(bucket);
             case PUT_FEED -> feed.putConfig(bucket, request);
             case DELETE_FEED -> feed.deleteConfig(bucket);
-            case GET_IMPORT -> replicas.mark(bucket);
-            case PUT_IMPORT -> replicas.setMark(bucket, request);
-            case DELETE_IMPORT -> replicas.deleteMark(bucket);
+            case GET_IMPORT -> configs.importMark(bucket);
+            case PUT_IMPORT -> configs.setImportMark(bucket, request);
+            case DELETE_IMPORT -> buckets.deleteDocument(bucket, DocumentKind.IMPORT);
             case GET_REPLICATION -> replication.get(bucket);
             case PUT_REPLICATION -> replication.put(bucket, request);
             case DELETE_REPLICATION -> replication.delete(bucket);

@@ -17,13 +17,15 @@ import java.util.function.UnaryOperator;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 
 /**
- * Handlers for a bucket's tags and its CORS, encryption, website and request payment configurations. Each document is
- * parsed and serialized again before it is stored, so that only validated content is stored.
+ * Handlers for a bucket's tags, its import mark and its CORS, encryption, website and request payment configurations.
+ * Each document is parsed and serialized again before it is stored, so that only validated content is stored.
  */
 public final class BucketConfigHandlers {
 
     /** S3's limit on the number of tags of a bucket. Objects have a lower limit. */
     static final int MAX_TAGS = 50;
+
+    private static final int MAX_SOURCE_LENGTH = 2048;
 
     private final BucketHandlers buckets;
     private final DocumentBody bodies;
@@ -76,10 +78,6 @@ public final class BucketConfigHandlers {
         return put(bucket, DocumentKind.WEBSITE, request, WebsiteConfig::normalize, 200);
     }
 
-    public CompletionStage<HttpResponse> deleteWebsite(BucketRef name) {
-        return buckets.deleteDocument(name, DocumentKind.WEBSITE);
-    }
-
     public CompletionStage<HttpResponse> requestPayment(BucketRef name) {
         return buckets.respond(name, bucket -> {
             Optional<byte[]> document = bucket.document(DocumentKind.REQUEST_PAYMENT);
@@ -89,6 +87,23 @@ public final class BucketConfigHandlers {
 
     public CompletionStage<HttpResponse> setRequestPayment(BucketRef bucket, AuthorizedRequest request) {
         return put(bucket, DocumentKind.REQUEST_PAYMENT, request, document -> paymentDocument(payer(document)), 200);
+    }
+
+    public CompletionStage<HttpResponse> importMark(BucketRef bucket) {
+        return get(bucket, DocumentKind.IMPORT, Fault.NO_SUCH_CONFIGURATION, "import mark");
+    }
+
+    public CompletionStage<HttpResponse> setImportMark(BucketRef bucket, AuthorizedRequest request) {
+        return put(bucket, DocumentKind.IMPORT, request, BucketConfigHandlers::normalizeMark, 200);
+    }
+
+    private static byte[] normalizeMark(byte[] document) {
+        String source = XmlElement.parse(document, "Import").allowOnly("Source").value("Source");
+        if (source.isEmpty() || source.length() > MAX_SOURCE_LENGTH) {
+            throw XmlElement.malformed(
+                    "Source must have 1 to " + MAX_SOURCE_LENGTH + " characters, but has " + source.length());
+        }
+        return XmlWriter.document("Import", out -> out.element("Source", source));
     }
 
     private static byte[] paymentDocument(String payer) {

@@ -2,16 +2,14 @@ package flare.s3.op;
 
 import flare.config.HttpSettings;
 import flare.http.Headers;
-import flare.model.ChecksumAlgorithm;
 import flare.model.Fault;
 import flare.model.FlareException;
 import flare.object.BodyChecks;
-import flare.object.RunningChecksum;
 import flare.s3.authz.AuthorizedRequest;
 import flare.s3.wire.ChecksumHeaders;
 import flare.s3.wire.ObjectHeaders;
 import flare.s3.wire.RequestBody;
-import java.nio.ByteBuffer;
+import flare.util.Hashes;
 import java.security.MessageDigest;
 import java.util.Base64;
 import java.util.Optional;
@@ -57,17 +55,12 @@ public final class DocumentBody {
 
     private CompletionStage<ByteString> readAll(AuthorizedRequest request) {
 
-        if (request.content().length().orElse(0L) > maxBytes) {
-            throw RequestBody.tooLarge(request.content().length().get(), maxBytes);
-        }
+        RequestBody.requireAtMost(request.content().length().orElse(0L), maxBytes);
         return request.content().bytes().runFold(ByteString.emptyByteString(), this::append, materializer);
     }
 
     private ByteString append(ByteString received, ByteString piece) {
-        long size = (long) received.size() + piece.size();
-        if (size > maxBytes) {
-            throw RequestBody.tooLarge(size, maxBytes);
-        }
+        RequestBody.requireAtMost((long) received.size() + piece.size(), maxBytes);
         return received.concat(piece);
     }
 
@@ -77,8 +70,6 @@ public final class DocumentBody {
     }
 
     private static byte[] md5(byte[] document) {
-        RunningChecksum md5 = RunningChecksum.of(ChecksumAlgorithm.MD5);
-        md5.update(ByteBuffer.wrap(document));
-        return md5.finish();
+        return Hashes.md5().digest(document);
     }
 }

@@ -1,8 +1,6 @@
 package flare.s3.op;
 
 import flare.http.Headers;
-import flare.model.BucketInfo.DocumentKind;
-import flare.model.BucketRef;
 import flare.model.Fault;
 import flare.model.FlareException;
 import flare.model.VersionLock;
@@ -15,28 +13,20 @@ import flare.s3.wire.LockHeaders;
 import flare.s3.wire.ObjectHeaders;
 import flare.s3.wire.ReplicaHeaders;
 import flare.s3.wire.Responses;
-import flare.s3.wire.S3Errors;
 import flare.s3.wire.TagSet;
-import flare.s3.wire.XmlWriter;
-import flare.util.xml.XmlElement;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 
-/** Handles the replica writes that have no content, and the mark of a bucket that is being imported. */
+/** Handles the replica writes that have no content. */
 public final class ReplicaHandlers {
 
-    private static final int MAX_SOURCE_LENGTH = 2048;
     private static final List<String> CONDITIONS = List.of("if-match", "if-none-match", "if-unmodified-since");
 
     private final ObjectService objects;
-    private final BucketHandlers buckets;
-    private final DocumentBody bodies;
 
-    public ReplicaHandlers(ObjectService objects, BucketHandlers buckets, DocumentBody bodies) {
+    public ReplicaHandlers(ObjectService objects) {
         this.objects = objects;
-        this.buckets = buckets;
-        this.bodies = bodies;
     }
 
     public static boolean isReplicaWrite(AuthorizedRequest request) {
@@ -67,26 +57,6 @@ public final class ReplicaHandlers {
         });
     }
 
-    public CompletionStage<HttpResponse> mark(BucketRef name) {
-        return buckets.respond(
-                name,
-                bucket -> Responses.xml(
-                        200,
-                        bucket.document(DocumentKind.IMPORT)
-                                .orElseThrow(() ->
-                                        S3Errors.notConfigured(Fault.NO_SUCH_CONFIGURATION, name, "import mark"))));
-    }
-
-    public CompletionStage<HttpResponse> setMark(BucketRef name, AuthorizedRequest request) {
-        return bodies.read(request)
-                .thenApply(ReplicaHandlers::normalizeMark)
-                .thenCompose(mark -> buckets.setDocument(name, DocumentKind.IMPORT, mark, 200));
-    }
-
-    public CompletionStage<HttpResponse> deleteMark(BucketRef name) {
-        return buckets.deleteDocument(name, DocumentKind.IMPORT);
-    }
-
     private static Replica replica(Headers headers) {
         return ReplicaHeaders.of(headers)
                 .orElseThrow(() -> new FlareException(
@@ -101,14 +71,5 @@ public final class ReplicaHandlers {
                     Fault.INVALID_ARGUMENT,
                     "The versionId parameter must be " + replica.id() + ", the id in " + ReplicaHeader.NAME);
         }
-    }
-
-    private static byte[] normalizeMark(byte[] document) {
-        String source = XmlElement.parse(document, "Import").allowOnly("Source").value("Source");
-        if (source.isEmpty() || source.length() > MAX_SOURCE_LENGTH) {
-            throw XmlElement.malformed(
-                    "Source must have 1 to " + MAX_SOURCE_LENGTH + " characters, but has " + source.length());
-        }
-        return XmlWriter.document("Import", out -> out.element("Source", source));
     }
 }

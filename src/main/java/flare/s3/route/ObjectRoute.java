@@ -13,34 +13,8 @@ public enum ObjectRoute implements S3Route {
             Rule.by("renameObject", "PUT", "s3:PutObject")
                     .conditional()
                     .withHeaders(RenameSource.HEADERS.toArray(String[]::new))),
-    GET_OBJECT(
-            "GetObject",
-            Rule.plain(
-                            "GET",
-                            "s3:GetObject",
-                            "versionId",
-                            "partNumber",
-                            "response-cache-control",
-                            "response-content-disposition",
-                            "response-content-encoding",
-                            "response-content-language",
-                            "response-content-type",
-                            "response-expires")
-                    .encrypting()),
-    HEAD_OBJECT(
-            "HeadObject",
-            Rule.plain(
-                            "HEAD",
-                            "s3:GetObject",
-                            "versionId",
-                            "partNumber",
-                            "response-cache-control",
-                            "response-content-disposition",
-                            "response-content-encoding",
-                            "response-content-language",
-                            "response-content-type",
-                            "response-expires")
-                    .encrypting()),
+    GET_OBJECT("GetObject", reading("GET")),
+    HEAD_OBJECT("HeadObject", reading("HEAD")),
     DELETE_OBJECT(
             "DeleteObject",
             Rule.plain("DELETE", "s3:DeleteObject", "versionId").conditional().replicating()),
@@ -96,6 +70,21 @@ public enum ObjectRoute implements S3Route {
     ObjectRoute(String operation, Rule rule) {
         this.operation = operation;
         this.rule = rule;
+    }
+
+    private static Rule reading(String method) {
+        return Rule.plain(
+                        method,
+                        "s3:GetObject",
+                        "versionId",
+                        "partNumber",
+                        "response-cache-control",
+                        "response-content-disposition",
+                        "response-content-encoding",
+                        "response-content-language",
+                        "response-content-type",
+                        "response-expires")
+                .encrypting();
     }
 
     @Override

@@ -47,7 +47,7 @@ public final class RequestBody {
         this.underPressure = underPressure;
     }
 
-    public static FlareException tooLarge(long bytes, long maxBytes) {
+    static FlareException tooLarge(long bytes, long maxBytes) {
         return new FlareException(
                         Fault.ENTITY_TOO_LARGE,
                         "The request body has " + bytes + " bytes, which exceeds the limit of " + maxBytes + " bytes")
@@ -67,9 +67,7 @@ public final class RequestBody {
     }
 
     long requireWithinLimit(long length) {
-        if (length > maxBytes) {
-            throw tooLarge(length, maxBytes);
-        }
+        requireAtMost(length, maxBytes);
         return length;
     }
 
