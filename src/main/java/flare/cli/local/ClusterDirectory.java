@@ -7,21 +7,17 @@ import flare.cli.common.CommandFailedException;
 import flare.model.text.SyntaxErrors;
 import flare.util.io.DurableFiles;
 import flare.util.io.IoReason;
+import flare.util.io.LockFile;
 import flare.util.io.SecretFile;
 import java.io.IOException;
 import java.io.RandomAccessFile;
-import java.nio.channels.FileChannel;
-import java.nio.channels.FileLock;
-import java.nio.channels.OverlappingFileLockException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.security.SecureRandom;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The directory of a local cluster: its plan ({@code cluster.json}), secrets, configuration ({@code conf/}), logs
@@ -166,42 +162,11 @@ final class ClusterDirectory {
         }
     }
 
-    record Lock(FileChannel channel) implements AutoCloseable {
-
-        void requireHeld() {
-            if (!channel.isOpen()) {
-                throw new IllegalStateException("The cluster lock has been released");
-            }
-        }
-
-        @Override
-        public void close() throws IOException {
-            channel.close();
-        }
-    }
-
     /** Locks the cluster, so that only one command changes it at a time. */
-    Lock lock() {
-        try {
-            Files.createDirectories(root);
-            FileChannel channel =
-                    FileChannel.open(root.resolve("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
-            if (tryLock(channel) == null) {
-                channel.close();
-                throw new CommandFailedException("Another 'flare cluster' command is running in " + root);
-            }
-            return new Lock(channel);
-        } catch (IOException e) {
-            throw unusable(root, e);
-        }
-    }
-
-    private static @Nullable FileLock tryLock(FileChannel channel) throws IOException {
-        try {
-            return channel.tryLock();
-        } catch (OverlappingFileLockException e) {
-            return null;
-        }
+    LockFile lock() throws IOException {
+        Files.createDirectories(root);
+        return LockFile.tryAcquire(root.resolve("lock"))
+                .orElseThrow(() -> new CommandFailedException("Another 'flare cluster' command is running in " + root));
     }
 
     /** Returns the last lines of the node's log after {@code offset}, for an error message. */

@@ -9,7 +9,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
@@ -162,10 +161,6 @@ public record ClusterPlan(
                                 ? name + " was dropped from this cluster by 'flare cluster forget'"
                                 : "Unknown node " + name + ": this cluster has api-1 to api-" + api
                                         + " and data-1 to data-" + data));
-    }
-
-    Map<String, String> sortedSettings() {
-        return new TreeMap<>(settings);
     }
 
     private static void between(String option, int value, int min, int max) {

@@ -4,7 +4,7 @@ import com.fasterxml.jackson.core.io.JsonStringEncoder;
 import flare.cli.local.LocalNode.Role;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /** Generates the configuration files of a local cluster: one shared file and one file per node. */
@@ -46,9 +46,7 @@ final class ConfigText {
             line(text, "flare.s3.root-access-key", quoted(ClusterDirectory.ROOT_ACCESS_KEY));
             line(text, "flare.s3.root-secret-key-file", quoted(directory.rootSecret()));
         }
-        for (Map.Entry<String, String> setting : plan.sortedSettings().entrySet()) {
-            line(text, setting.getKey(), quoted(setting.getValue()));
-        }
+        new TreeMap<>(plan.settings()).forEach((key, value) -> line(text, key, quoted(value)));
         return text.toString();
     }
 

@@ -3,21 +3,23 @@ package flare.cli.local;
 import flare.cli.common.CommandFailedException;
 import flare.config.AdminSettings;
 import flare.config.NodeSettings;
+import flare.util.io.LockFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /**
  * A cluster of processes on this machine. All state is kept in the cluster's directory, so that later commands can
  * manage the cluster. Only one command at a time may change it.
  */
+@SuppressWarnings("try") // the lock is only held, never used
 public final class LocalCluster {
 
     private static final Duration KILL_LIMIT = Duration.ofSeconds(20);
@@ -67,8 +69,7 @@ public final class LocalCluster {
      */
     public static LocalCluster up(Path root, Planner planner, Duration limit, Watcher watcher) {
         ClusterDirectory directory = new ClusterDirectory(root);
-        try (ClusterDirectory.Lock lock = directory.lock()) {
-            lock.requireHeld();
+        try (LockFile lock = directory.lock()) {
             Optional<ClusterPlan> existing = directory.plan();
             ClusterPlan plan = planner.plan(existing);
             List<LocalNode> missing = plan.nodes().stream()
@@ -119,11 +120,7 @@ public final class LocalCluster {
     }
 
     public List<NodeReport> status() {
-        List<NodeReport> reports = new ArrayList<>();
-        for (LocalNode node : plan.nodes()) {
-            reports.add(report(node));
-        }
-        return reports;
+        return plan.nodes().stream().map(this::report).toList();
     }
 
     /** Sends SIGKILL to the nodes and waits until they have exited. */
@@ -173,8 +170,7 @@ public final class LocalCluster {
      * data nodes.
      */
     public int down() {
-        try (ClusterDirectory.Lock lock = directory.lock()) {
-            lock.requireHeld();
+        try (LockFile lock = directory.lock()) {
             int stopped = 0;
             for (boolean api : new boolean[] {true, false}) {
                 List<LocalNode> running = plan.nodes().stream()
@@ -200,15 +196,10 @@ public final class LocalCluster {
         }
     }
 
-    private interface Change {
-        void make(List<LocalNode> nodes);
-    }
-
-    private void change(List<String> names, Change change) {
+    private void change(List<String> names, Consumer<List<LocalNode>> change) {
         List<LocalNode> nodes = names.stream().distinct().map(plan::node).toList();
-        try (ClusterDirectory.Lock lock = directory.lock()) {
-            lock.requireHeld();
-            change.make(nodes);
+        try (LockFile lock = directory.lock()) {
+            change.accept(nodes);
         } catch (IOException e) {
             throw ClusterDirectory.unusable(directory.root(), e);
         }

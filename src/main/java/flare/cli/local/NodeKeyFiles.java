@@ -30,17 +30,21 @@ final class NodeKeyFiles {
     void create(List<LocalNode> nodes) throws IOException {
         Files.createDirectories(directory.tls());
         ClusterDirectory.createSecret(password());
-        if (!Files.exists(directory.caCertificate())) {
-            Files.deleteIfExists(store());
-            keytool(AUTHORITY, List.of("-ext", "bc:c=ca:true", "-ext", "ku:c=keyCertSign"));
-            ClusterDirectory.replacePrivate(directory.caCertificate(), certificate(AUTHORITY));
-        }
-        for (LocalNode node : nodes) {
-            if (!Files.exists(directory.key(node))) {
-                keytool(node.name(), List.of("-signer", AUTHORITY));
-                ClusterDirectory.replacePrivate(directory.certificate(node), certificate(node.name()));
-                ClusterDirectory.replacePrivate(directory.key(node), key(node.name()));
+        try {
+            if (!Files.exists(directory.caCertificate())) {
+                Files.deleteIfExists(store());
+                keytool(AUTHORITY, List.of("-ext", "bc:c=ca:true", "-ext", "ku:c=keyCertSign"));
+                ClusterDirectory.replacePrivate(directory.caCertificate(), certificate(AUTHORITY));
             }
+            for (LocalNode node : nodes) {
+                if (!Files.exists(directory.key(node))) {
+                    keytool(node.name(), List.of("-signer", AUTHORITY));
+                    ClusterDirectory.replacePrivate(directory.certificate(node), certificate(node.name()));
+                    ClusterDirectory.replacePrivate(directory.key(node), key(node.name()));
+                }
+            }
+        } catch (GeneralSecurityException e) {
+            throw new IOException(store() + ": " + e.getMessage(), e);
         }
     }
 
@@ -52,8 +56,8 @@ final class NodeKeyFiles {
         return directory.tls().resolve("keys.password");
     }
 
-    private void keytool(String alias, List<String> options) throws IOException {
-        if (hasAlias(alias)) {
+    private void keytool(String alias, List<String> options) throws IOException, GeneralSecurityException {
+        if (Files.exists(store()) && read().containsAlias(alias)) {
             return;
         }
         List<String> command = new ArrayList<>(List.of(
@@ -80,28 +84,12 @@ final class NodeKeyFiles {
         }
     }
 
-    private boolean hasAlias(String alias) throws IOException {
-        try {
-            return Files.exists(store()) && read().containsAlias(alias);
-        } catch (GeneralSecurityException e) {
-            throw new IOException(store() + ": " + e.getMessage(), e);
-        }
+    private String certificate(String alias) throws IOException, GeneralSecurityException {
+        return pem("CERTIFICATE", read().getCertificate(alias).getEncoded());
     }
 
-    private String certificate(String alias) throws IOException {
-        try {
-            return pem("CERTIFICATE", read().getCertificate(alias).getEncoded());
-        } catch (GeneralSecurityException e) {
-            throw new IOException(store() + ": " + e.getMessage(), e);
-        }
-    }
-
-    private String key(String alias) throws IOException {
-        try {
-            return pem("PRIVATE KEY", read().getKey(alias, secret()).getEncoded());
-        } catch (GeneralSecurityException e) {
-            throw new IOException(store() + ": " + e.getMessage(), e);
-        }
+    private String key(String alias) throws IOException, GeneralSecurityException {
+        return pem("PRIVATE KEY", read().getKey(alias, secret()).getEncoded());
     }
 
     private KeyStore read() throws IOException, GeneralSecurityException {

@@ -1,8 +1,8 @@
 package flare.cli.local;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import flare.cli.common.CommandFailedException;
+import flare.util.Json;
 import java.io.IOException;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -17,8 +17,6 @@ final class NodeProbe {
 
     /** Longer than a node waits for the metadata before it responds with the reason why it is not ready. */
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
-
-    private static final ObjectMapper JSON = new ObjectMapper();
 
     private final HttpClient http = HttpClient.newBuilder()
             .version(HttpClient.Version.HTTP_1_1)
@@ -37,7 +35,8 @@ final class NodeProbe {
             if (response.statusCode() == 200) {
                 return Optional.empty();
             }
-            JsonNode first = JSON.readTree(response.body()).path("reasons").path(0);
+            JsonNode first =
+                    Json.mapper().readTree(response.body()).path("reasons").path(0);
             return Optional.of(first.isTextual() ? first.asText() : "status " + response.statusCode());
         } catch (IOException e) {
             return Optional.of("its admin port does not respond");
@@ -49,7 +48,8 @@ final class NodeProbe {
             return false;
         }
         try {
-            return JSON.readTree(get(node, "/admin/status").body())
+            return Json.mapper()
+                    .readTree(get(node, "/admin/status").body())
                     .path("raft")
                     .path("leading")
                     .asBoolean();

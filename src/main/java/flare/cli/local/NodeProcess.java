@@ -1,6 +1,7 @@
 package flare.cli.local;
 
 import flare.cli.common.CommandFailedException;
+import flare.util.Interrupts;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
@@ -13,7 +14,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
@@ -119,12 +119,7 @@ final class NodeProcess {
     }
 
     static void pause() {
-        try {
-            TimeUnit.MILLISECONDS.sleep(POLL.toMillis());
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new CommandFailedException("Interrupted", e);
-        }
+        Interrupts.sleep(POLL, e -> new CommandFailedException("Interrupted", e));
     }
 
     List<String> command() {
