@@ -4,6 +4,7 @@ import flare.admin.Survival.Node;
 import flare.admin.Survival.Peer;
 import flare.admin.Survival.Tolerance;
 import flare.admin.json.Survives;
+import flare.model.text.Plurals;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -75,8 +76,8 @@ final class SurvivalSummary {
         if (tolerance.disks() == 0) {
             return degraded ? "no further disk failure" : "no disk failure";
         }
-        String disks = count(tolerance.disks(), degraded ? "more disk" : "disk");
-        return tolerance.machines() == 0 ? disks : disks + " or " + count(tolerance.machines(), "machine");
+        String disks = Plurals.count(tolerance.disks(), degraded ? "more disk" : "disk");
+        return tolerance.machines() == 0 ? disks : disks + " or " + Plurals.count(tolerance.machines(), "machine");
     }
 
     private static Optional<String> metadataNote(Survival survival) {
@@ -149,9 +150,5 @@ final class SurvivalSummary {
                         + nodes.stream()
                                 .map(node -> Integer.toString(node.id()))
                                 .collect(Collectors.joining(", "));
-    }
-
-    private static String count(int number, String noun) {
-        return number + " " + noun + (number == 1 ? "" : "s");
     }
 }

@@ -97,20 +97,7 @@ public final class S3Endpoint implements Function<HttpRequest, CompletionStage<H
             EndpointAccess access,
             RequestTelemetry telemetry,
             Materializer materializer) {
-        this(
-                settings,
-                access,
-                given -> new Handlers(services, given, settings, telemetry.clock(), materializer),
-                telemetry,
-                materializer);
-    }
 
-    S3Endpoint(
-            Settings settings,
-            EndpointAccess access,
-            Function<EndpointAccess, Handlers> handlers,
-            RequestTelemetry telemetry,
-            Materializer materializer) {
         this.settings = settings;
         this.clientAddresses = new ClientAddressResolver(settings.http());
         this.hosts = new BucketHosts(settings.s3().domain());
@@ -122,12 +109,12 @@ public final class S3Endpoint implements Function<HttpRequest, CompletionStage<H
                     String.join(", ", amzHeaders.noLongerIgnored()));
         }
         this.access = access;
-        this.handlers = handlers.apply(access);
+        this.handlers = new Handlers(services, access, settings, telemetry.clock(), materializer);
         this.telemetry = telemetry;
         this.materializer = materializer;
         this.objectApi = LazyRoutes.of(() -> new ObjectApiRoute(this, materializer));
-        this.openServer = new OpenServerGuard(this.handlers.names(), hosts, this.handlers.cors());
-        this.websites = new WebsiteRoute(settings.s3().websiteDomain(), this.handlers);
+        this.openServer = new OpenServerGuard(handlers.names(), hosts, handlers.cors());
+        this.websites = new WebsiteRoute(settings.s3().websiteDomain(), handlers);
     }
 
     /** Turns on MinIO's admin API. It cannot be passed to the constructor, because the admin services use this endpoint. */

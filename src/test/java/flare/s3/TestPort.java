@@ -69,23 +69,17 @@ public final class TestPort implements AutoCloseable {
         RequestTelemetry telemetry =
                 new RequestTelemetry(new RequestIds(), Clock.systemUTC(), finished::add, AuditLog.OFF);
         S3Endpoint port = new S3Endpoint(
+                new Services(
+                        objects,
+                        objects.buckets,
+                        new NoUploads(),
+                        new ReclaimableSpace(
+                                () -> CompletableFuture.completedStage(deletedBytes.get()), System::nanoTime),
+                        new ChangeReaders(new InMemoryMetadata(), settings, MemoryBudget.unbounded(), materializer),
+                        users,
+                        new Providers(settings.oidc(), Clock.systemUTC(), Runnable::run)),
                 settings,
                 access,
-                given -> new Handlers(
-                        new Services(
-                                objects,
-                                objects.buckets,
-                                new NoUploads(),
-                                new ReclaimableSpace(
-                                        () -> CompletableFuture.completedStage(deletedBytes.get()), System::nanoTime),
-                                new ChangeReaders(
-                                        new InMemoryMetadata(), settings, MemoryBudget.unbounded(), materializer),
-                                users,
-                                new Providers(settings.oidc(), Clock.systemUTC(), Runnable::run)),
-                        given,
-                        settings,
-                        Clock.systemUTC(),
-                        materializer),
                 telemetry,
                 materializer);
         operator = LocalClient.forOperator(kit.system(), port);

@@ -71,7 +71,7 @@ final class BucketPlanner {
      */
     List<Plan.Change> plan() {
         if (existing.isEmpty()) {
-            add("create", cluster -> cluster.createBucket(name), Optional.empty());
+            add("create", cluster -> cluster.createBucket(name));
         }
         // History starts before a lifecycle rule can delete anything. A conflict comes last, so that it holds back
         // nothing.
@@ -239,8 +239,7 @@ final class BucketPlanner {
         if (isDefaultOfNewBucket || stored(setting).isPresent()) {
             add(
                     "set " + setting.cliName() + " to none" + describeDiscardedEvents(setting),
-                    cluster -> cluster.setDocument(name, setting, Optional.empty()),
-                    Optional.empty());
+                    cluster -> cluster.setDocument(name, setting, Optional.empty()));
         }
     }
 
@@ -251,8 +250,7 @@ final class BucketPlanner {
             add(
                     "set object-lock to " + StoredSetting.NO_DEFAULT,
                     cluster -> cluster.setDocument(
-                            name, lock, Optional.of(lock.document("on").getBytes(UTF_8))),
-                    Optional.empty());
+                            name, lock, Optional.of(lock.document("on").getBytes(UTF_8))));
         }
     }
 
@@ -267,10 +265,7 @@ final class BucketPlanner {
                         quota.maxObjects().map(objects -> objects + " objects"))
                 .flatMap(Optional::stream)
                 .collect(Collectors.joining(" and "));
-        add(
-                "set quota to " + (quota.isNone() ? "none" : limits),
-                cluster -> cluster.setQuota(name, quota),
-                Optional.empty());
+        add("set quota to " + (quota.isNone() ? "none" : limits), cluster -> cluster.setQuota(name, quota));
     }
 
     private void planPolicy() {
@@ -358,8 +353,8 @@ final class BucketPlanner {
         return existing.map(bucket -> bucket.documents().get(setting));
     }
 
-    private void add(String action, Consumer<Cluster> step, Optional<String> conflict) {
-        changes.add(new Plan.Change(subject(name), action, step, conflict));
+    private void add(String action, Consumer<Cluster> step) {
+        changes.add(new Plan.Change(subject(name), action, step, Optional.empty()));
     }
 
     static String subject(BucketName name) {

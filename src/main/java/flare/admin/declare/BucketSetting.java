@@ -1,6 +1,7 @@
 package flare.admin.declare;
 
 import flare.model.change.FeedRetention;
+import flare.model.text.Plurals;
 import flare.util.xml.XmlText;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -293,8 +294,7 @@ public enum BucketSetting {
     }
 
     private static String rules(String document, String element) {
-        int count = elements(document, element).size();
-        return count + (count == 1 ? " rule" : " rules");
+        return Plurals.count(elements(document, element).size(), "rule");
     }
 
     private static boolean isOn(String value) {

@@ -28,7 +28,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** The admin API of the server that an import writes to. */
-final class AdminTarget implements TargetAdmin {
+final class AdminTarget {
 
     private final AdminConnection server;
     private final String sourceAccessKey;
@@ -58,13 +58,11 @@ final class AdminTarget implements TargetAdmin {
         return Endpoint.parse(address.tls() && address.publicUrl() != null ? address.publicUrl() : direct);
     }
 
-    @Override
-    public String url() {
+    String url() {
         return server.url();
     }
 
-    @Override
-    public Set<String> listBuckets() {
+    Set<String> listBuckets() {
         for (String after = ""; after != null; ) {
             SpaceStatus page = server.fetch("/admin/space?limit=1000&after=" + Text.encoded(after), SpaceStatus.class);
             page.buckets().forEach(bucket -> buckets.put(bucket.name(), bucket));
@@ -73,13 +71,13 @@ final class AdminTarget implements TargetAdmin {
         return Set.copyOf(buckets.keySet());
     }
 
-    @Override
-    public List<TargetStatus> listTargets() {
+    /** Returns the notification and replication targets. */
+    List<TargetStatus> listTargets() {
         return server.fetch("/admin/targets", TargetList.class).targets();
     }
 
-    @Override
-    public OptionalLong freeBytes() {
+    /** Returns the number of object bytes that still fit, or empty if the server does not know it yet. */
+    OptionalLong freeBytes() {
         SpaceTotals totals =
                 server.fetch("/admin/space?limit=1", SpaceStatus.class).totals();
         return totals.raw().unheardNodes() > 0
@@ -87,14 +85,14 @@ final class AdminTarget implements TargetAdmin {
                 : OptionalLong.of(totals.room().freeBytes());
     }
 
-    @Override
-    public boolean hasQuota(String bucket, long maxBytes) {
+    /** Returns true if the bucket has this quota or a stricter one, which an import never raises. */
+    boolean hasQuota(String bucket, long maxBytes) {
         SpaceStatus.BucketSpace current = buckets.get(bucket);
         return current != null && current.maxBytes() != null && current.maxBytes() <= maxBytes;
     }
 
-    @Override
-    public boolean setQuota(String bucket, long maxBytes) {
+    /** Sets a bucket's size limit and keeps its limit on objects. Returns false if the limit was already set. */
+    boolean setQuota(String bucket, long maxBytes) {
         if (hasQuota(bucket, maxBytes)) {
             return false;
         }
@@ -105,8 +103,8 @@ final class AdminTarget implements TargetAdmin {
         return true;
     }
 
-    @Override
-    public List<ImportReport.Entry> importUsers(byte[] export, boolean dryRun) {
+    /** Imports the zip file of MinIO's IAM export, and returns the entries for the report. */
+    List<ImportReport.Entry> importUsers(byte[] export, boolean dryRun) {
         return UserImport.run(server, new UserImportRequest(export, sourceAccessKey, userSource), dryRun)
                 .entries()
                 .stream()
@@ -115,8 +113,8 @@ final class AdminTarget implements TargetAdmin {
                 .toList();
     }
 
-    @Override
-    public synchronized boolean createKey(String name) {
+    /** Creates a named key for SSE-KMS, and returns false if it already exists. Thread-safe. */
+    synchronized boolean createKey(String name) {
         if (!keyNames.contains(name)) {
             server.fetch(KeyAdministration.KEYS, NamedKeyList.class).keys().forEach(key -> keyNames.add(key.name()));
         }

@@ -35,7 +35,7 @@ public final class Importer {
     private final ImportOptions options;
     private final List<String> problems = new ArrayList<>();
 
-    public Importer(ImportContext context) {
+    Importer(ImportContext context) {
         this.context = context;
         this.options = context.options();
     }

@@ -5,6 +5,7 @@ import flare.util.Hashes;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.HashMap;
+import java.util.HexFormat;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -45,6 +46,12 @@ public record RemoteRequest(String method, String path, String query, Map<String
 
     public RemoteRequest header(String name, String value) {
         return headers(Map.of(name, value));
+    }
+
+    /** @param hex the hash in hexadecimal, as in an ETag */
+    public RemoteRequest contentMd5(String hex) {
+        return header(
+                "content-md5", Base64.getEncoder().encodeToString(HexFormat.of().parseHex(hex)));
     }
 
     public RemoteRequest headers(Map<String, String> added) {

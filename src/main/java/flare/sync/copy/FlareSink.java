@@ -12,7 +12,6 @@ import flare.model.replica.Replica;
 import flare.model.replica.ReplicaHeader;
 import flare.sync.client.ByteStream;
 import flare.sync.client.ChecksumTrailer;
-import flare.sync.client.Md5;
 import flare.sync.client.RemoteException;
 import flare.sync.client.RemoteRequest;
 import flare.sync.client.RemoteResponse;
@@ -65,8 +64,7 @@ public final class FlareSink implements Sink {
     @Override
     public void put(Write write, Content.Properties properties, ByteStream bytes, Optional<String> md5) {
         RemoteRequest created = create("PUT", write, properties);
-        RemoteRequest request = md5.map(hash -> created.header("content-md5", Md5.toBase64(hash)))
-                .orElse(created);
+        RemoteRequest request = md5.map(created::contentMd5).orElse(created);
         Optional<Checksum> checksum = properties.checksum();
         boolean isNew = ignoreExisting(() -> sendBody(
                 checksum.map(value -> withChecksum(request, value)).orElse(request),

@@ -6,7 +6,6 @@ import flare.auth.sigv4.Payload;
 import flare.model.ObjectInfo;
 import flare.model.VersionLock;
 import flare.sync.client.ByteStream;
-import flare.sync.client.Md5;
 import flare.sync.client.RemoteException;
 import flare.sync.client.RemoteRequest;
 import flare.sync.client.RemoteResponse;
@@ -122,7 +121,7 @@ record S3Writer(RemoteBucket remote, ObjectInfo version, Instant now) {
 
     /** Sends the data, and returns the ETag of the response. */
     private String send(RemoteRequest request, ByteStream bytes, long length, String md5) {
-        RemoteRequest checked = request.header("content-md5", Md5.toBase64(md5));
+        RemoteRequest checked = request.contentMd5(md5);
         ByteStream metered = remote.meter().apply(bytes);
         RemoteResponse response = length <= FlareSink.MAX_BUFFERED_BYTES
                 ? remote.client().sendOnce(checked.bytes(ByteStreams.readAll(metered, length)))
