@@ -1,5 +1,6 @@
 package flare.metadata.fsck;
 
+import flare.metadata.rows.UploadRows;
 import flare.metadata.Referent;
 import flare.metadata.codec.CodingCodec;
 import flare.metadata.codec.ValueCodec;
@@ -153,20 +154,13 @@ public final class ChunkUsers {
         }
     }
 
-    private void part(UploadId upload, int number) {
-        byte[] row = rows.get(Family.UPLOAD_ID, Keys.number(upload.number()));
-        if (row == null) {
-            return;
-        }
-        UploadIdRow uploadRow = EntryBatch.parse(Family.UPLOAD_ID, row, UploadIdRow.parser());
-        byte[] bucket = rows.get(Family.BUCKET, Keys.number(uploadRow.getBucket()));
-        if (bucket != null) {
-            found.add(new Referent.Part(
-                    new BucketName(EntryBatch.parse(Family.BUCKET, bucket, BucketRow.parser())
-                            .getName()),
-                    ObjectKey.of(uploadRow.getKey().toByteArray()),
-                    upload,
-                    number));
-        }
-    }
+private void part(UploadId upload, int number) {
+UploadIdRow row = new UploadRows(rows).byId(upload);
+if (row == null) { return; }
+BucketRow bucket = rows.read(Family.BUCKET, Keys.number(row.getBucket()), BucketRow.parser());
+if (bucket != null) {
+ObjectKey key = ObjectKey.of(row.getKey().toByteArray());
+found.add(new Referent.Part(new BucketName(bucket.getName()), key, upload, number));
+}
+}
 }

@@ -1,5 +1,6 @@
 package flare.metadata.fsck;
 
+import flare.metadata.rows.CopyRecords;
 import flare.metadata.rows.EntryBatch;
 import flare.metadata.rows.Family;
 import flare.metadata.rows.Keys;
@@ -166,11 +167,7 @@ final class FsckCopies {
             usage.freedBytes += EntryBatch.parse(Family.FREED, copies.scan.value(), CopyRow.parser())
                     .getBytes();
         }
-        byte[] row = rows.get(Family.CHUNK, Keys.chunk(chunk));
-        if (row != null
-                && EntryBatch.parse(Family.CHUNK, row, ChunkRow.parser())
-                        .getNodesList()
-                        .contains(copies.node.value())) {
+        if (CopyRecords.isLocated(rows, copies.node, chunk)) {
             findings.problem(copies + " is also listed as a live copy in the chunk's row");
         }
     }
@@ -263,11 +260,8 @@ final class FsckCopies {
 
         private void repair(ChunkId chunk, int copies) {
             repairs++;
-            byte[] queued = rows.get(Family.REPAIR, Keys.repair(copies, chunk));
-            int wanted = queued == null
-                    ? -1
-                    : EntryBatch.parse(Family.REPAIR, queued, RepairRow.parser())
-                            .getWantedCopies();
+            RepairRow queued = rows.read(Family.REPAIR, Keys.repair(copies, chunk), RepairRow.parser());
+int wanted = queued == null ? -1 : queued.getWantedCopies();
             if (wanted != row.getWantedCopies()) {
                 findings.problem(
                         "chunk " + chunk + " has " + copies + " of " + Plurals.count(row.getWantedCopies(), "copy")

@@ -46,10 +46,7 @@ final class FsckUsages {
             }
         }
         usages.forEach((node, counted) -> {
-            byte[] row = rows.get(Family.USAGE, Keys.node(node));
-            UsageRow recorded = row == null
-                    ? UsageRow.getDefaultInstance()
-                    : EntryBatch.parse(Family.USAGE, row, UsageRow.parser());
+            UsageRow recorded = rows.readOr(Family.USAGE, Keys.node(node), UsageRow.getDefaultInstance());
             compare("copies", node, recorded.getCopies(), counted.copies, UsageRow.Builder::setCopies);
             compare("bytes", node, recorded.getBytes(), counted.bytes, UsageRow.Builder::setBytes);
             compare("copies to be deleted", node, recorded.getFreed(), counted.freed, UsageRow.Builder::setFreed);

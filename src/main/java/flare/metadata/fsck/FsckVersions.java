@@ -1,5 +1,6 @@
 package flare.metadata.fsck;
 
+import flare.metadata.rows.Extents;
 import flare.metadata.rows.EntryBatch;
 import flare.metadata.rows.Family;
 import flare.metadata.rows.Keys;
@@ -233,16 +234,11 @@ final class FsckVersions {
             findings.missingContent(name + " has no content", null);
         }
         findings.compare("bytes of " + name, row.getSize(), bytes(extents));
-        if (row.getExtras().hasEncryption() && hasPlainBytes(extents)) {
+        if (row.getExtras().hasEncryption() && !LostContent.isPlaceholder(extents) && !Extents.isFullyEncrypted(extents)) {
             findings.problem(name + " is marked as encrypted, but has unencrypted bytes");
         }
     }
 
-    private static boolean hasPlainBytes(ExtentsRow extents) {
-        return !LostContent.isPlaceholder(extents)
-                && (!extents.getInline().isEmpty()
-                        || extents.getSlicesList().stream().anyMatch(slice -> !slice.hasSeal()));
-    }
 
     static long bytes(ExtentsRow extents) {
         return extents.getInline().size()
@@ -253,8 +249,7 @@ final class FsckVersions {
 
     private void upload(BucketRow bucket, byte[] key) {
         long number = Keys.numberOfUpload(key);
-        byte[] row = rows.get(Family.UPLOAD_ID, Keys.number(number));
-        UploadIdRow upload = row == null ? null : EntryBatch.parse(Family.UPLOAD_ID, row, UploadIdRow.parser());
+        UploadIdRow upload = rows.read(Family.UPLOAD_ID, Keys.number(number), UploadIdRow.parser());
         if (upload == null
                 || upload.hasCompleted()
                 || upload.getBucket() != bucket.getId()
@@ -307,9 +302,7 @@ final class FsckVersions {
     }
 
     private boolean isOpen(long number) {
-        byte[] row = rows.get(Family.UPLOAD_ID, Keys.number(number));
-        return row != null
-                && !EntryBatch.parse(Family.UPLOAD_ID, row, UploadIdRow.parser())
-                        .hasCompleted();
+        UploadIdRow row = rows.read(Family.UPLOAD_ID, Keys.number(number), UploadIdRow.parser());
+return row != null && !row.hasCompleted();
     }
 }

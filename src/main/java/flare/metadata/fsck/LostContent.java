@@ -86,12 +86,8 @@ final class LostContent {
                 size += last.getShard().getParity() == 0 ? last.getLength() : 0;
             }
         }
-        byte[] cluster = rows.get(Family.META, Keys.CLUSTER);
-        int wanted = cluster == null
-                ? 1
-                : ValueCodec.decode(EntryBatch.parse(Family.META, cluster, ClusterValue.parser()))
-                        .settings()
-                        .wantedCopies();
+        ClusterValue cluster = rows.read(Family.META, Keys.CLUSTER, ClusterValue.parser());
+int wanted = cluster == null ? 1 : cluster.getSettings().getWantedCopies();
         BlobRow.Builder blob = BlobRow.newBuilder()
                 .setSize(Math.max(size, end))
                 // Without any chunk, the comparison with the disks would not find the objects that use this blob.

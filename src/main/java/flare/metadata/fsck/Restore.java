@@ -66,7 +66,7 @@ public final class Restore {
                 ValueCodec.encode(
                         new ClusterState(before.clusterId(), FeatureLevel.SUPPORTED, epoch, before.settings())));
         batch.counters().setRestoredAt(entry.index());
-        List<Long> ids = sessions(batch);
+        List<Long> ids = batch.list(Family.SESSION, scan -> ByteBuffer.wrap(scan.key()).getLong());
         ids.forEach(id -> SessionCommands.end(batch, id));
         sessions = ids.size();
         WorkerCommands workers = new WorkerCommands(entry);
@@ -77,13 +77,4 @@ public final class Restore {
         }
     }
 
-    private static List<Long> sessions(EntryBatch batch) {
-        List<Long> ids = new ArrayList<>();
-        try (RowScan scan = batch.scan(Family.SESSION, Keys.FIRST, Keys.LAST)) {
-            while (scan.next()) {
-                ids.add(ByteBuffer.wrap(scan.key()).getLong());
-            }
-        }
-        return ids;
-    }
 }

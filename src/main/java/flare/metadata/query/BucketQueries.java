@@ -61,7 +61,7 @@ final class BucketQueries {
     }
 
     Optional<BucketInfo> get(BucketName name) {
-        return find(name).map(id -> info(existing(id), true));
+        return find(name).map(id -> info(BucketRows.indexed(rows, id), true));
     }
 
     /** Scans the name index for the prefix, and reads a bucket's row only if the bucket is part of the result. */
@@ -86,24 +86,13 @@ final class BucketQueries {
                     String last = found.get(found.size() - 1).name().value();
                     return new Query.BucketPage(found, Optional.of(last));
                 }
-                found.add(info(existing(new BucketId(ByteBuffer.wrap(value).getLong())), withDocuments));
+                found.add(info(BucketRows.indexed(rows, new BucketId(ByteBuffer.wrap(value).getLong())), withDocuments));
             }
         }
         return new Query.BucketPage(found, Optional.empty());
     }
 
-    private BucketRow existing(BucketId id) {
-        BucketRow row = row(id);
-        if (row == null) {
-            throw new IllegalStateException("The name index refers to bucket " + id.value() + ", which has no row");
-        }
-        return row;
-    }
 
-    @Nullable
-    BucketRow row(BucketId id) {
-        return rows.read(Family.BUCKET, Keys.bucket(id), BucketRow.parser());
-    }
 
     private BucketInfo info(BucketRow row, boolean withDocuments) {
         BucketId id = new BucketId(row.getId());

@@ -1,5 +1,6 @@
 package flare.metadata.query;
 
+import flare.metadata.rows.BucketRows;
 import flare.metadata.FeatureLevel;
 import flare.metadata.HandlerTable;
 import flare.metadata.Query;
@@ -22,7 +23,7 @@ record BucketRuleQueries(RowReader rows) {
             .onQuery(Query.CheckImport.class, BucketRuleQueries::checkImport);
 
     private boolean checkRename(Query.CheckRename check) {
-        BucketRow bucket = new BucketQueries(rows).row(check.bucket());
+        BucketRow bucket = BucketRows.find(rows, check.bucket());
         ObjectRow source = new VersionRows(rows).current(check.bucket(), check.source());
         if (!isLevelReached()
                 && bucket != null
@@ -36,7 +37,7 @@ record BucketRuleQueries(RowReader rows) {
     }
 
     private boolean checkImport(Query.CheckImport check) {
-        BucketRow bucket = new BucketQueries(rows).row(check.bucket());
+        BucketRow bucket = BucketRows.find(rows, check.bucket());
         if (!isLevelReached()
                 && bucket != null
                 && LockCodec.decode(bucket.getLock()).defaultRetention().isPresent()) {

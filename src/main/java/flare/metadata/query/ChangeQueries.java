@@ -1,5 +1,6 @@
 package flare.metadata.query;
 
+import flare.metadata.rows.MetaRows;
 import flare.metadata.ChangeQuery;
 import flare.metadata.HandlerTable;
 import flare.metadata.codec.ChangeCodec;
@@ -149,8 +150,7 @@ public final class ChangeQueries {
 
     public ChangeLog describe(ChangeLogRow log) {
         BucketId bucket = new BucketId(log.getBucket());
-        CountersRow counters = reader.read(Family.META, Keys.COUNTERS, CountersRow.parser());
-        long restored = counters == null ? 0 : counters.getRestoredAt() * EntryCodec.MAX_COMMANDS;
+        long restored = MetaRows.counters(reader).getRestoredAt() * EntryCodec.MAX_COMMANDS;
         long lowestCursor = rows.subscriptions(bucket).stream()
                 .mapToLong(SubscriptionRow::getCursor)
                 .min()
@@ -220,8 +220,8 @@ public final class ChangeQueries {
     }
 
     private long endSequencer(long nextNumber) {
-        CountersRow counters = reader.read(Family.META, Keys.COUNTERS, CountersRow.parser());
-        return counters == null || counters.getLastSequencer() == 0 ? nextNumber - 1 : counters.getLastSequencer() + 1;
+        long last = MetaRows.counters(reader).getLastSequencer();
+return last == 0 ? nextNumber - 1 : last + 1;
     }
 
     private static Instant time(ChangeRow change) {

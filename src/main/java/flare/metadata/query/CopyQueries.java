@@ -154,13 +154,8 @@ final class CopyQueries {
         byte[] from = list.after()
                 .map(chunk -> Keys.after(Keys.copy(list.node(), chunk)))
                 .orElse(Keys.node(list.node()));
-        List<Command.FreedCopy> freed = new ArrayList<>();
-        try (RowScan scan = rows.scan(Family.FREED, from, Keys.prefixEnd(Keys.node(list.node())))) {
-            while (freed.size() < list.limit() && scan.next()) {
-                freed.add(new Command.FreedCopy(list.node(), Keys.chunkOfCopy(scan.key()), index(scan, Family.FREED)));
-            }
-        }
-        return freed;
+        byte[] to = Keys.prefixEnd(Keys.node(list.node()));
+return rows.list(Family.FREED, from, to, list.limit(), scan -> new Command.FreedCopy(list.node(), Keys.chunkOfCopy(scan.key()), index(scan.value(), Family.FREED)));
     }
 
     private Optional<Command.FreedCopy> findFreed(Query.FindFreed find) {
@@ -168,9 +163,6 @@ final class CopyQueries {
                 .map(row -> new Command.FreedCopy(find.node(), find.chunk(), index(row, Family.FREED)));
     }
 
-    private static long index(RowScan scan, Family family) {
-        return index(scan.value(), family);
-    }
 
     private static long index(byte[] row, Family family) {
         return EntryBatch.parse(family, row, CopyRow.parser()).getIndex();
@@ -182,7 +174,7 @@ final class CopyQueries {
         try (RowScan scan = rows.scan(Family.PENDING, Keys.node(list.from()), Keys.LAST)) {
             while (pending.size() < list.limit() && scan.next()) {
                 NodeId node = Keys.nodeOf(scan.key());
-                pending.add(new Query.PendingCopy(node, Keys.chunkOfCopy(scan.key()), index(scan, Family.PENDING)));
+                pending.add(new Query.PendingCopy(node, Keys.chunkOfCopy(scan.key()), index(scan.value(), Family.PENDING)));
             }
         }
         return pending;
@@ -230,9 +222,8 @@ final class CopyQueries {
     }
 
     private boolean isReferenced(BlobId blob) {
-        byte[] row = rows.get(Family.BLOB, Keys.blob(blob));
-        return row != null
-                && EntryBatch.parse(Family.BLOB, row, BlobRow.parser()).getReferences() > 0;
+        BlobRow row = rows.read(Family.BLOB, Keys.blob(blob), BlobRow.parser());
+return row != null && row.getReferences() > 0;
     }
 
     private List<CopyStatus> explain(Query.ExplainCopies explain) {

@@ -1,5 +1,6 @@
 package flare.metadata.query;
 
+import flare.metadata.rows.BucketRows;
 import flare.metadata.HandlerTable;
 import flare.metadata.ProvisionalGap;
 import flare.metadata.Query;
@@ -42,7 +43,7 @@ final class LifecycleQueries {
     }
 
     Optional<Query.NumberedRules> rules(BucketId id) {
-        BucketRow bucket = bucket(id);
+        BucketRow bucket = BucketRows.find(rows, id);
         return bucket == null ? Optional.empty() : rules(bucket);
     }
 
@@ -64,20 +65,14 @@ final class LifecycleQueries {
 
     /** Returns true if the bucket has noncurrent versions or delete markers. */
     boolean hasOlderVersions(BucketId id) {
-        BucketRow bucket = bucket(id);
+        BucketRow bucket = BucketRows.find(rows, id);
         return bucket != null && bucket.getVersions() > 0;
     }
 
-    private @Nullable BucketRow bucket(BucketId id) {
-        return rows.read(Family.BUCKET, Keys.bucket(id), BucketRow.parser());
-    }
 
     /** Returns the last midnight for which the bucket's rules were applied. */
     Optional<Instant> processedUntil(BucketId bucket) {
-        byte[] row = rows.get(Family.AGE, Keys.lifecycleState(bucket));
-        return row == null
-                ? Optional.empty()
-                : processedUntil(EntryBatch.parse(Family.AGE, row, LifecycleRow.parser()));
+        return processedUntil(rows.readOr(Family.AGE, Keys.lifecycleState(bucket), LifecycleRow.getDefaultInstance()));
     }
 
     private static Optional<Instant> processedUntil(LifecycleRow row) {
@@ -101,7 +96,7 @@ final class LifecycleQueries {
                 }
                 BucketId id = Keys.bucketOfLifecycleState(scan.key());
                 LifecycleRow row = EntryBatch.parse(Family.AGE, scan.value(), LifecycleRow.parser());
-                BucketRow bucket = bucket(id);
+                BucketRow bucket = BucketRows.find(rows, id);
                 if (bucket == null) {
                     throw new IllegalStateException("Bucket " + id.value() + " has an age index but no bucket row");
                 }

@@ -1,5 +1,7 @@
 package flare.metadata.query;
 
+import flare.metadata.rows.BucketRows;
+import flare.metadata.rows.MetaRows;
 import flare.metadata.HandlerTable;
 import flare.metadata.Query;
 import flare.metadata.codec.ValueCodec;
@@ -35,10 +37,7 @@ final class SpaceQueries {
 
     SpaceQueries(RowReader rows) {
         this.rows = rows;
-        byte[] row = rows.get(Family.META, Keys.COUNTERS);
-        this.counters = row == null
-                ? CountersRow.getDefaultInstance()
-                : EntryBatch.parse(Family.META, row, CountersRow.parser());
+        this.counters = MetaRows.counters(rows);
         this.counted = SpaceTally.isComplete(counters);
     }
 
@@ -98,11 +97,7 @@ final class SpaceQueries {
     }
 
     private Query.BucketSpace bucket(BucketId id) {
-        byte[] row = rows.get(Family.BUCKET, Keys.bucket(id));
-        if (row == null) {
-            throw new IllegalStateException("The name index refers to bucket " + id.value() + ", which has no row");
-        }
-        BucketRow bucket = EntryBatch.parse(Family.BUCKET, row, BucketRow.parser());
+        BucketRow bucket = BucketRows.indexed(rows, id);
         return new Query.BucketSpace(
                 new BucketName(bucket.getName()),
                 bucket.getOwner(),

@@ -144,14 +144,7 @@ public final class StateQueries {
                 .map(ValueCodec::decode);
     }
 
-    private BucketRow bucket(BucketId id) {
-        BucketRow bucket = buckets.row(id);
-        if (bucket == null) {
-            throw new FlareException(Fault.NO_SUCH_BUCKET, "The bucket with id " + id.value() + " does not exist");
-        }
-        BucketRows.requireReady(bucket);
-        return bucket;
-    }
+private BucketRow bucket(BucketId id) { return BucketRows.requireUsable(id, BucketRows.find(rows, id)); }
 
     /** Checks the quota, optimistically assuming that the write replaces the key's current version. */
     private boolean checkQuota(Query.CheckQuota check) {
@@ -200,12 +193,11 @@ public final class StateQueries {
     }
 
     private Query.OpenedObject opened(ObjectInfo info, ExtentsRow extents, Optional<Integer> part) {
-        PositionRow position = rows.read(Family.META, Keys.POSITION, PositionRow.parser());
         return new Query.OpenedObject(
                 info,
                 content(extents),
                 part.flatMap(number -> Extents.part(extents, number)),
-                position == null ? 0 : position.getIndex(),
+                MetaRows.position(rows).getIndex(),
                 MetaRows.disabledKey(rows, info.extras().encryption()));
     }
 
@@ -223,11 +215,7 @@ public final class StateQueries {
     }
 
     private ExtentsRow extents(ObjectInfo info) {
-        ExtentsRow extents = rows.read(Family.EXTENTS, Keys.number(info.version()), ExtentsRow.parser());
-        if (extents == null) {
-            throw new IllegalStateException("Version " + info.version() + " of " + info.key() + " has no extents");
-        }
-        return extents;
+        return rows.existing(Family.EXTENTS, Keys.number(info.version()), ExtentsRow.parser(), () -> "Version " + info.version() + " of " + info.key() + " has no extents");
     }
 
     private StoredContent content(ExtentsRow row) {
@@ -249,10 +237,7 @@ public final class StateQueries {
     /** Returns a blob's first chunks. Tries point reads first, because most blobs have one chunk and need no scan. */
     private List<ChunkRecord> firstChunks(BlobId blob) {
         ChunkId first = new ChunkId(blob, 0);
-        ChunkRow row = rows.read(Family.CHUNK, Keys.chunk(first), ChunkRow.parser());
-        if (row == null) {
-            throw new IllegalStateException("Chunk " + first + " has no row, although an object refers to it");
-        }
+        ChunkRow row = rows.existing(Family.CHUNK, Keys.chunk(first), ChunkRow.parser(), () -> "Chunk " + first + " has no row, although an object refers to it");
         if (rows.read(Family.CHUNK, Keys.chunk(blob, 1), ChunkRow.parser()) == null) {
             return List.of(StripeRows.record(first, row));
         }
@@ -260,28 +245,12 @@ public final class StateQueries {
     }
 
     private List<Query.NodeUsage> nodes() {
-        List<Query.NodeUsage> nodes = new ArrayList<>();
-        try (RowScan scan = rows.scan(Family.NODE, Keys.FIRST, Keys.LAST)) {
-            while (scan.next()) {
-                NodeId id = Keys.nodeOf(scan.key());
-                NodeRow node = EntryBatch.parse(Family.NODE, scan.value(), NodeRow.parser());
-                UsageRow usage = rows.read(Family.USAGE, scan.key(), UsageRow.parser());
-                nodes.add(new Query.NodeUsage(
-                        new NodeInfo(
-                                id,
-                                new UUID(node.getUuidHigh(), node.getUuidLow()),
-                                URI.create(node.getUrl()),
-                                node.getZone(),
-                                node.getWeight(),
-                                node.getIncarnation(),
-                                NodeState.valueOf(node.getState())),
-                        usage == null ? 0 : usage.getCopies(),
-                        usage == null ? 0 : usage.getBytes(),
-                        usage == null ? 0 : usage.getLeftBehind(),
-                        node.hasLostInTerm()));
-            }
-        }
-        return nodes;
+        return rows.list(Family.NODE, scan -> {
+NodeRow node = EntryBatch.parse(Family.NODE, scan.value(), NodeRow.parser());
+UsageRow usage = rows.readOr(Family.USAGE, scan.key(), UsageRow.getDefaultInstance());
+NodeInfo info = new NodeInfo(Keys.nodeOf(scan.key()), new UUID(node.getUuidHigh(), node.getUuidLow()), URI.create(node.getUrl()), node.getZone(), node.getWeight(), node.getIncarnation(), NodeState.valueOf(node.getState()));
+return new Query.NodeUsage(info, usage.getCopies(), usage.getBytes(), usage.getLeftBehind(), node.hasLostInTerm());
+});
     }
 
     private Query.Sessions sessions() {
@@ -318,8 +287,7 @@ public final class StateQueries {
     }
 
     private Query.Counts counts() {
-        CountersRow row = rows.read(Family.META, Keys.COUNTERS, CountersRow.parser());
-        CountersRow counters = row == null ? CountersRow.getDefaultInstance() : row;
+        CountersRow counters = MetaRows.counters(rows);
         return new Query.Counts(
                 counters.getObjects(),
                 counters.getBlobs(),

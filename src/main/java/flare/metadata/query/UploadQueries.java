@@ -1,5 +1,6 @@
 package flare.metadata.query;
 
+import flare.metadata.rows.BucketRows;
 import flare.metadata.HandlerTable;
 import flare.metadata.Query;
 import flare.metadata.codec.ValueCodec;
@@ -85,8 +86,7 @@ final class UploadQueries {
     Query.UploadPage list(Query.ListUploads list) {
         CopyQueries.checkLimit(list.limit());
         if (rows.get(Family.BUCKET, Keys.bucket(list.bucket())) == null) {
-            throw new FlareException(
-                    Fault.NO_SUCH_BUCKET, "The bucket with id " + list.bucket().value() + " does not exist");
+            throw BucketRows.notFound(list.bucket());
         }
         CommonPrefixes groups = new CommonPrefixes(list.prefix(), list.delimiter());
         List<UploadInfo> found = new ArrayList<>();
@@ -173,14 +173,14 @@ final class UploadQueries {
      * if there are no rules. Returns empty if the upload is too recent or is covered by a lifecycle rule.
      */
     private Optional<Long> expires(UploadIdRow row, long createdBefore) {
-        byte[] found = rows.get(Family.BUCKET, Keys.bucket(new BucketId(row.getBucket())));
-        if (found == null) {
+        BucketRow bucket = BucketRows.find(rows, new BucketId(row.getBucket()));
+if (bucket == null) {
             return Optional.of(0L);
         }
         if (row.getCreatedMillis() >= createdBefore) {
             return Optional.empty();
         }
-        BucketRow bucket = EntryBatch.parse(Family.BUCKET, found, BucketRow.parser());
+        
         boolean coveredByRule = lifecycles
                 .rules(bucket)
                 .flatMap(rules -> rules.rules()

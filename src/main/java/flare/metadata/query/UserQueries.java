@@ -1,5 +1,6 @@
 package flare.metadata.query;
 
+import flare.metadata.rows.MetaRows;
 import flare.metadata.HandlerTable;
 import flare.metadata.Query;
 import flare.metadata.codec.IdentityCodec;
@@ -91,8 +92,7 @@ final class UserQueries {
         if (user.attachedPolicies().isEmpty() && user.groups().isEmpty()) {
             return new Query.Account(user, keyLimit, 0, List.of());
         }
-        CountersRow counters = rows.read(Family.META, Keys.COUNTERS, CountersRow.parser());
-        long version = counters == null ? 0 : counters.getPolicyVersion();
+        long version = MetaRows.counters(rows).getPolicyVersion();
         return new Query.Account(user, keyLimit, version, withPolicies ? sharedPolicies(user) : List.of());
     }
 

@@ -20,11 +20,7 @@ public final class BlobRows {
     }
 
     public static BlobRow row(RowReader rows, BlobId id) {
-        BlobRow blob = rows.read(Family.BLOB, Keys.blob(id), BlobRow.parser());
-        if (blob == null) {
-            throw new IllegalStateException("Blob " + id + " is referenced, but has no row");
-        }
-        return blob;
+        return rows.existing(Family.BLOB, Keys.blob(id), BlobRow.parser(), () -> "Blob " + id + " is referenced, but has no row");
     }
 
     public static BlobId blobOf(SliceRow slice) {

@@ -195,13 +195,8 @@ public final class ChangeRows {
 
     /** Returns up to {@code limit} rows whose keys start with the prefix and follow the key {@code after}. */
     public <T> List<T> page(byte[] prefix, Optional<byte[]> after, int limit, Parser<T> parser) {
-        List<T> page = new ArrayList<>();
-        try (RowScan scan = rows.scan(Family.CHANGE, after.map(Keys::after).orElse(prefix), Keys.prefixEnd(prefix))) {
-            while (page.size() < limit && scan.next()) {
-                page.add(EntryBatch.parse(Family.CHANGE, scan.value(), parser));
-            }
-        }
-        return page;
+        byte[] from = after.map(Keys::after).orElse(prefix);
+return rows.list(Family.CHANGE, from, Keys.prefixEnd(prefix), limit, scan -> EntryBatch.parse(Family.CHANGE, scan.value(), parser));
     }
 
     public <T> void forEach(byte[] prefix, Parser<T> parser, Consumer<T> action) {

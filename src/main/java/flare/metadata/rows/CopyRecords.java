@@ -16,11 +16,7 @@ public final class CopyRecords {
 
     /** Returns LOCATED, PENDING or FREED, or null if no row refers to the copy. */
     public static @Nullable CopyStatus recorded(RowReader rows, NodeId node, ChunkId chunk) {
-        byte[] row = rows.get(Family.CHUNK, Keys.chunk(chunk));
-        if (row != null
-                && EntryBatch.parse(Family.CHUNK, row, ChunkRow.parser())
-                        .getNodesList()
-                        .contains(node.value())) {
+        if (isLocated(rows, node, chunk)) {
             return CopyStatus.LOCATED;
         }
         byte[] key = Keys.copy(node, chunk);
@@ -30,26 +26,21 @@ public final class CopyRecords {
         return rows.get(Family.FREED, key) == null ? null : CopyStatus.FREED;
     }
 
+public static boolean isLocated(RowReader rows, NodeId node, ChunkId chunk) {
+ChunkRow row = rows.read(Family.CHUNK, Keys.chunk(chunk), ChunkRow.parser());
+return row != null && row.getNodesList().contains(node.value());
+}
+
     /**
      * Returns the cluster epoch. All sessions of earlier epochs have ended, even those missing from a restored backup.
      */
-    private static int epoch(RowReader rows) {
-        byte[] cluster = rows.get(Family.META, Keys.CLUSTER);
-        return cluster == null
-                ? 0
-                : EntryBatch.parse(Family.META, cluster, ClusterValue.parser()).getEpoch();
-    }
+private static int epoch(RowReader rows) { return MetaRows.cluster(rows).getEpoch(); }
 
     /**
      * Returns the log index of the last restore. All sessions opened before it have ended. The epoch alone does not
      * show this, because restoring the same backup twice produces the same epoch.
      */
-    private static long restoredAt(RowReader rows) {
-        byte[] counters = rows.get(Family.META, Keys.COUNTERS);
-        return counters == null
-                ? 0
-                : EntryBatch.parse(Family.META, counters, CountersRow.parser()).getRestoredAt();
-    }
+private static long restoredAt(RowReader rows) { return MetaRows.counters(rows).getRestoredAt(); }
 
     /** Returns the copy's status. {@code session} is the row of the blob's session, or null if it has no row. */
     public static CopyStatus status(RowReader rows, @Nullable SessionRowOrBuilder session, NodeId node, ChunkId chunk) {

@@ -53,8 +53,7 @@ public final class EntryBatch implements RowReader, AutoCloseable {
 
     public EntryBatch(Store store) {
         this.store = store;
-        CountersRow stored = read(Family.META, Keys.COUNTERS, CountersRow.parser());
-        this.counters = stored == null ? CountersRow.newBuilder() : stored.toBuilder();
+        this.counters = MetaRows.counters(this).toBuilder();
         this.space = new SpaceTally(counters);
     }
 
@@ -229,10 +228,7 @@ public final class EntryBatch implements RowReader, AutoCloseable {
     }
 
     public UsageRow.Builder usage(NodeId node) {
-        return usages.computeIfAbsent(node, id -> {
-            UsageRow row = read(Family.USAGE, Keys.node(id), UsageRow.parser());
-            return row == null ? UsageRow.newBuilder() : row.toBuilder();
-        });
+        return usages.computeIfAbsent(node, id -> readOr(Family.USAGE, Keys.node(id), UsageRow.getDefaultInstance()).toBuilder());
     }
 
     /** Deletes the outcomes that sessions have acknowledged, and adds the cached rows to the batch. */
@@ -280,13 +276,7 @@ public final class EntryBatch implements RowReader, AutoCloseable {
 
     /** Returns the keys of rows to change. RocksDB documents a write to the current key of a batch's iterator as unsafe. */
     public List<byte[]> firstKeys(Family family, byte[] from, byte[] to, int limit) {
-        List<byte[]> keys = new ArrayList<>();
-        try (RowScan scan = scan(family, from, to)) {
-            while (keys.size() < limit && scan.next()) {
-                keys.add(scan.key());
-            }
-        }
-        return keys;
+        return list(family, from, to, limit, RowScan::key);
     }
 
     /** Writes the batch atomically, together with the entry's log position. */

@@ -18,10 +18,7 @@ public final class ExtentsBudget {
 
     /** Reads the extents of a version, and charges them to the budget. */
     public ExtentsRow read(long version) {
-        ExtentsRow extents = rows.read(Family.EXTENTS, Keys.number(version), ExtentsRow.parser());
-        if (extents == null) {
-            throw new IllegalStateException("Version " + version + " has no extents");
-        }
+        ExtentsRow extents = Extents.read(rows, version);
         charge(extents);
         return extents;
     }

@@ -121,13 +121,7 @@ public final class HistoryRows {
     }
 
     public HistoryRecordRow record(long sequence) {
-        HistoryRecordRow record =
-                rows.read(Family.HISTORY, HistoryKeys.record(bucket, sequence), HistoryRecordRow.parser());
-        if (record == null) {
-            throw new IllegalStateException(
-                    "Record " + sequence + " of the history of " + state.getName() + " is missing");
-        }
-        return record;
+        return rows.existing(Family.HISTORY, HistoryKeys.record(bucket, sequence), HistoryRecordRow.parser(), () -> "Record " + sequence + " of the history of " + state.getName() + " is missing");
     }
 
     /** Visits the records from {@code from} (inclusive) to {@code to} (exclusive) with their sequence numbers. */

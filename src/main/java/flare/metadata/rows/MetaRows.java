@@ -1,5 +1,6 @@
 package flare.metadata.rows;
 
+import flare.metadata.wire.CountersRow;
 import flare.metadata.ProvisionalGap;
 import flare.metadata.Query;
 import flare.metadata.codec.EntryCodec;
@@ -28,12 +29,19 @@ public final class MetaRows {
         return Instant.ofEpochMilli(position(rows).getStampMillis());
     }
 
-    public static PositionRow position(RowReader rows) {
-        byte[] row = rows.get(Family.META, Keys.POSITION);
-        return row == null
-                ? PositionRow.getDefaultInstance()
-                : EntryBatch.parse(Family.META, row, PositionRow.parser());
-    }
+public static PositionRow position(RowReader rows) {
+byte[] row = rows.get(Family.META, Keys.POSITION);
+return row == null ? PositionRow.getDefaultInstance() : EntryBatch.parse(Family.META, row, PositionRow.parser());
+}
+
+public static CountersRow counters(RowReader rows) {
+return rows.readOr(Family.META, Keys.COUNTERS, CountersRow.getDefaultInstance());
+}
+
+/** Returns the cluster's row, which is all zeros until the cluster is initialized. */
+public static ClusterValue cluster(RowReader rows) {
+return rows.readOr(Family.META, Keys.CLUSTER, ClusterValue.getDefaultInstance());
+}
 
     /** Returns the gaps that the state machine obeys. There are none below their feature level. */
     public static TimeGaps timeGaps(RowReader rows) {
@@ -72,15 +80,11 @@ public final class MetaRows {
 
     /** Returns 0 before the cluster is initialized. */
     public static int featureLevel(RowReader rows) {
-        ClusterValue cluster = rows.read(Family.META, Keys.CLUSTER, ClusterValue.parser());
-        return cluster == null ? 0 : cluster.getFeatureLevel();
+        return cluster(rows).getFeatureLevel();
     }
 
     public static Query.MasterKeys masterKeys(RowReader rows) {
-        byte[] bytes = rows.get(Family.META, Keys.MASTER_KEYS);
-        MasterKeysRow row = bytes == null
-                ? MasterKeysRow.getDefaultInstance()
-                : EntryBatch.parse(Family.META, bytes, MasterKeysRow.parser());
+        MasterKeysRow row = rows.readOr(Family.META, Keys.MASTER_KEYS, MasterKeysRow.getDefaultInstance());
         List<MasterKey> keys = row.getKeysList().stream().map(KeyCodec::decode).toList();
         List<String> disabled = keys.stream()
                 .map(MasterKey::name)

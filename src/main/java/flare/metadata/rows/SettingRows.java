@@ -26,7 +26,7 @@ public final class SettingRows {
     }
 
     public static SettingRows ofSnapshot(RowReader rows) {
-        return new SettingRows(rows, id -> rows.read(Family.BUCKET, Keys.bucket(id), BucketRow.parser()));
+        return new SettingRows(rows, id -> BucketRows.find(rows, id));
     }
 
     /** Includes the changes to bucket rows that the batch has not written yet. */

@@ -106,14 +106,10 @@ public final class VersionRows {
 
     /** Returns up to {@link #MAX_SCANNED} older versions, newest first. */
     public List<ObjectRow> olderThan(BucketId bucket, ObjectKey key, long number) {
-        List<ObjectRow> older = new ArrayList<>();
+        
         byte[] from = Keys.after(Keys.version(bucket, key.bytes(), number));
-        try (RowScan scan = rows.scan(Family.VERSION, from, Keys.prefixEnd(Keys.versions(bucket, key.bytes())))) {
-            while (older.size() < MAX_SCANNED && scan.next()) {
-                older.add(read(Family.VERSION, scan.value()));
-            }
-        }
-        return older;
+        byte[] to = Keys.prefixEnd(Keys.versions(bucket, key.bytes()));
+return rows.list(Family.VERSION, from, to, MAX_SCANNED, scan -> read(Family.VERSION, scan.value()));
     }
 
     /** Visits the key's versions, newest first, up to the first one that is not newer than {@code version}. */
@@ -263,10 +259,7 @@ public final class VersionRows {
     }
 
     public boolean isLatest(BucketId bucket, ObjectKey key, ObjectRow row) {
-        ObjectRow newest = current(bucket, key);
-        if (newest == null) {
-            newest = newestOlder(bucket, key);
-        }
+        ObjectRow newest = newest(bucket, key);
         return newest != null && newest.getVersion() == row.getVersion();
     }
 
@@ -302,8 +295,7 @@ public final class VersionRows {
                 || !MD5.matcher(row.getEtag()).matches()) {
             return row;
         }
-        ClusterValue cluster = rows.read(Family.META, Keys.CLUSTER, ClusterValue.parser());
-        if (cluster == null || cluster.getFeatureLevel() < HIDDEN_MD5_LEVEL) {
+        if (MetaRows.featureLevel(rows) < HIDDEN_MD5_LEVEL) {
             return row;
         }
         String opaque = UUID.nameUUIDFromBytes(key.getWrapped().toByteArray()).toString();

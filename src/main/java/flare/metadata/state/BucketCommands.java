@@ -1,5 +1,6 @@
 package flare.metadata.state;
 
+import flare.metadata.rows.MetaRows;
 import flare.metadata.Command;
 import flare.metadata.FeatureLevel;
 import flare.metadata.HandlerTable;
@@ -147,14 +148,7 @@ final class BucketCommands {
      * Returns the bucket's row. Fails with NO_SUCH_BUCKET if no bucket has this id, even if a new bucket has the same
      * name (invariant I5).
      */
-    BucketRow.Builder get(BucketId id) {
-        BucketRow.Builder bucket = batch.bucket(id);
-        if (bucket == null) {
-            throw new FlareException(Fault.NO_SUCH_BUCKET, "The bucket with id " + id.value() + " does not exist");
-        }
-        BucketRows.requireReady(bucket);
-        return bucket;
-    }
+BucketRow.Builder get(BucketId id) { return BucketRows.requireUsable(id, batch.bucket(id)); }
 
     /** Rejects a plaintext object if the bucket encrypts by default, which may have been enabled during the upload. */
     static void requireEncrypted(BucketRowOrBuilder bucket, boolean encrypted) {
@@ -205,11 +199,7 @@ final class BucketCommands {
      * or extend it by years, and neither can be undone.
      */
     private Instant retentionStart() {
-        byte[] row = entry.batch().get(Family.META, Keys.CLUSTER);
-        boolean usesLogTime = row != null
-                && EntryBatch.parse(Family.META, row, ClusterValue.parser()).getFeatureLevel()
-                        >= FeatureLevel.RETENTION_FROM_LOG_TIME;
-        if (!usesLogTime) {
+        if (MetaRows.featureLevel(batch) < FeatureLevel.RETENTION_FROM_LOG_TIME) {
             return entry.earliestNow();
         }
         ApplyContext.require(

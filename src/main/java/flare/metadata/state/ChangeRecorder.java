@@ -1,5 +1,6 @@
 package flare.metadata.state;
 
+import flare.metadata.rows.MetaRows;
 import flare.metadata.FeatureLevel;
 import flare.metadata.codec.ChangeCodec;
 import flare.metadata.codec.ValueCodec;
@@ -112,8 +113,5 @@ final class ChangeRecorder {
         return counters.getLastSequencer();
     }
 
-    private static boolean supportsSequencers(ApplyContext entry) {
-        ClusterValue cluster = entry.batch().read(Family.META, Keys.CLUSTER, ClusterValue.parser());
-        return cluster != null && cluster.getFeatureLevel() >= FeatureLevel.TIME_SEQUENCERS;
-    }
+private static boolean supportsSequencers(ApplyContext entry) { return MetaRows.featureLevel(entry.batch()) >= FeatureLevel.TIME_SEQUENCERS; }
 }

@@ -120,16 +120,13 @@ final class ClusterCommands {
         return cluster;
     }
 
-    private long countActiveNodes() {
-        long active = 0;
-        try (RowScan scan = batch.scan(Family.NODE, Keys.FIRST, Keys.LAST)) {
-            while (scan.next()) {
-                NodeRow node = EntryBatch.parse(Family.NODE, scan.value(), NodeRow.parser());
-                active += node.getState().equals(NodeState.ACTIVE.name()) ? 1 : 0;
-            }
-        }
-        return active;
-    }
+private long countActiveNodes() {
+return nodes(batch).stream().filter(node -> is(node, NodeState.ACTIVE)).count();
+}
+
+static List<NodeRow> nodes(EntryBatch batch) {
+return batch.list(Family.NODE, scan -> EntryBatch.parse(Family.NODE, scan.value(), NodeRow.parser()));
+}
 
     /** Restarts the worker that adjusts copy counts if a new blob was written with an outdated copies setting. */
     void onBlobCreated(int wantedCopies) {
@@ -298,21 +295,13 @@ final class ClusterCommands {
     }
 
     private void requireFewLost(NodeId next) {
-        long members = 0;
-        long lost = 1;
-        try (RowScan scan = batch.scan(Family.NODE, Keys.FIRST, Keys.LAST)) {
-            while (scan.next()) {
-                NodeRow node = EntryBatch.parse(Family.NODE, scan.value(), NodeRow.parser());
-                members += isRemoved(node) ? 0 : 1;
-                lost += is(node, NodeState.LOST) ? 1 : 0;
-            }
-        }
-        long allLost = lost;
-        long all = members;
+        List<NodeRow> nodes = nodes(batch);
+long members = nodes.stream().filter(node -> !isRemoved(node)).count();
+long lost = 1 + nodes.stream().filter(node -> is(node, NodeState.LOST)).count();
         ApplyContext.require(
                 3 * lost <= members,
                 Fault.CONFLICT,
-                () -> "Cannot mark node " + next + " LOST: " + allLost + " of " + Plurals.count(all, "node")
+                () -> "Cannot mark node " + next + " LOST: " + lost + " of " + Plurals.count(members, "node")
                         + " would be LOST, and repair stops if more than a third of the nodes are LOST."
                         + " Check for a network failure.");
     }

@@ -63,15 +63,10 @@ final class CodingCommands {
     /** Requires enough nodes for a full stripe. LOST nodes count, because they are expected to return or be replaced. */
     private void requireNodes(Coding scheme, int zoneLimit) {
         Map<String, Integer> nodesByZone = new HashMap<>();
-        try (RowScan scan = batch.scan(Family.NODE, Keys.FIRST, Keys.LAST)) {
-            while (scan.next()) {
-                NodeRow node = EntryBatch.parse(Family.NODE, scan.value(), NodeRow.parser());
+        for (NodeRow node : ClusterCommands.nodes(batch)) {
                 NodeState state = NodeState.valueOf(node.getState());
                 if (state != NodeState.REMOVED && state != NodeState.DRAINING) {
-                    nodesByZone.merge(node.getZone(), 1, Integer::sum);
-                }
-            }
-        }
+                    nodesByZone.merge(node.getZone(), 1, Integer::sum); } }
         int nodes = nodesByZone.values().stream().mapToInt(count -> count).sum();
         ApplyContext.require(
                 nodes >= scheme.width(),

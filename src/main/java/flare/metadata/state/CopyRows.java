@@ -36,13 +36,7 @@ final class CopyRows {
         return blob;
     }
 
-    ChunkRow chunk(ChunkId id) {
-        byte[] row = batch.get(Family.CHUNK, Keys.chunk(id));
-        if (row == null) {
-            throw new IllegalStateException("Chunk " + id + " has no row, although its blob has one");
-        }
-        return EntryBatch.parse(Family.CHUNK, row, ChunkRow.parser());
-    }
+ChunkRow chunk(ChunkId id) { return batch.existing(Family.CHUNK, Keys.chunk(id), ChunkRow.parser(), () -> "Chunk " + id + " has no row, although its blob has one"); }
 
     byte[] pending(NodeId node, ChunkId chunk, long index) {
         byte[] key = Keys.copy(node, chunk);
@@ -55,12 +49,7 @@ final class CopyRows {
     }
 
     /** Returns the chunk's length, or 0 if the chunk has no row and its length is therefore unknown. */
-    long length(ChunkId id) {
-        byte[] row = batch.get(Family.CHUNK, Keys.chunk(id));
-        return row == null
-                ? 0
-                : EntryBatch.parse(Family.CHUNK, row, ChunkRow.parser()).getLength();
-    }
+long length(ChunkId id) { return batch.readOr(Family.CHUNK, Keys.chunk(id), ChunkRow.getDefaultInstance()).getLength(); }
 
     void putFreed(NodeId node, ChunkId chunk, long index, long length) {
         long bytes = batch.space().isStarted() ? length : 0;

@@ -254,14 +254,7 @@ final class LifecycleCommands {
         return row != null && entry.lockTime(row).toEpochMilli() < recheck.millis();
     }
 
-    private LifecycleRow row(BucketId bucket) {
-        byte[] row = batch.get(Family.AGE, Keys.lifecycleState(bucket));
-        if (row == null) {
-            throw new IllegalStateException(
-                    "Bucket " + bucket.value() + " has lifecycle rules but no lifecycle state row");
-        }
-        return EntryBatch.parse(Family.AGE, row, LifecycleRow.parser());
-    }
+private LifecycleRow row(BucketId bucket) { return batch.existing(Family.AGE, Keys.lifecycleState(bucket), LifecycleRow.parser(), () -> "Bucket " + bucket.value() + " has lifecycle rules but no lifecycle state row"); }
 
     private void put(BucketId bucket, LifecycleRow.Builder row) {
         batch.put(Family.AGE, Keys.lifecycleState(bucket), row.build());

@@ -154,12 +154,8 @@ final class MultipartCommands {
     private void checkQuota(BucketRow.Builder bucket, UploadRef upload, int number, long bytes) {
         objects.versions().checkHistoryLimit(bucket);
         if (bucket.hasQuota()) {
-            byte[] old = batch.get(Family.PART, Keys.part(upload.id(), number));
-            long replaced = old == null
-                    ? 0
-                    : EntryBatch.parse(Family.PART, old, PartRow.parser())
-                            .getInfo()
-                            .getSize();
+            PartRow old = batch.read(Family.PART, Keys.part(upload.id(), number), PartRow.parser());
+long replaced = old == null ? 0 : old.getInfo().getSize();
             BucketRows.checkQuota(bucket, bytes - replaced, 0);
         }
     }

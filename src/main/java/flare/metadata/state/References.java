@@ -1,5 +1,6 @@
 package flare.metadata.state;
 
+import flare.metadata.rows.Extents;
 import flare.metadata.codec.ValueCodec;
 import flare.metadata.rows.EntryBatch;
 import flare.metadata.rows.Family;
@@ -26,13 +27,7 @@ final class References {
         this.copies = new CopyRows(batch);
     }
 
-    ExtentsRow extents(long version) {
-        byte[] row = batch.get(Family.EXTENTS, Keys.number(version));
-        if (row == null) {
-            throw new IllegalStateException("Version " + version + " has no extents");
-        }
-        return EntryBatch.parse(Family.EXTENTS, row, ExtentsRow.parser());
-    }
+ExtentsRow extents(long version) { return Extents.read(batch, version); }
 
     void put(long version, ExtentsRow extents) {
         batch.put(Family.EXTENTS, Keys.number(version), extents);

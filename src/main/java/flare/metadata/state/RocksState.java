@@ -75,12 +75,7 @@ public final class RocksState implements ReplicatedState {
     /** Opens the state in {@code store} and takes ownership of the store, even if this method throws. */
     public static RocksState open(Store store) throws IOException {
         try (SnapshotReader rows = new SnapshotReader(store)) {
-            byte[] cluster = rows.get(Family.META, Keys.CLUSTER);
-            if (cluster != null) {
-                int level = EntryBatch.parse(Family.META, cluster, ClusterValue.parser())
-                        .getFeatureLevel();
-                FeatureLevel.check("The metadata in this directory", level);
-            }
+            FeatureLevel.check("The metadata in this directory", MetaRows.featureLevel(rows));
 
             RocksState state = new RocksState(store, MetaRows.position(rows));
             new ChangeRows(rows)

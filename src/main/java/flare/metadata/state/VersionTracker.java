@@ -1,5 +1,6 @@
 package flare.metadata.state;
 
+import flare.metadata.rows.MetaRows;
 import flare.metadata.codec.ValueCodec;
 import flare.metadata.rows.Family;
 import flare.metadata.rows.Keys;
@@ -50,9 +51,7 @@ final class VersionTracker {
     /** Switches the bucket to UUIDs for new version ids, because another Flare cluster can issue the same hex ids. */
     static void useGlobalIds(RowReader rows, BucketRow.Builder bucket) {
         if (!bucket.hasSite()) {
-            ClusterValue cluster = rows.read(Family.META, Keys.CLUSTER, ClusterValue.parser());
-            bucket.setSite(
-                    cluster == null ? 0 : ValueCodec.decode(cluster).clusterId().getLeastSignificantBits());
+            bucket.setSite(MetaRows.cluster(rows).getClusterId().getLow());
         }
     }
 
