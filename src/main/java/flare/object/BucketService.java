@@ -1,5 +1,6 @@
 package flare.object;
 
+import flare.metadata.Query.BucketPage;
 import flare.model.BucketId;
 import flare.model.BucketInfo;
 import flare.model.BucketInfo.Document;
@@ -102,6 +103,4 @@ public interface BucketService {
     /** Records permanently that a host, with or without a port, addresses the store and not a bucket. */
     CompletionStage<?> recordEndpoint(String host);
 
-    /** One page of buckets. {@code next} is the {@code after} value for the next page, or empty on the last page. */
-    record BucketPage(List<BucketInfo> buckets, Optional<String> next) {}
 }

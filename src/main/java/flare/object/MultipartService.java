@@ -1,5 +1,7 @@
 package flare.object;
 
+import flare.metadata.Query.UploadPage;
+import flare.metadata.Query.PartPage;
 import flare.model.BucketId;
 import flare.model.ByteRange;
 import flare.model.Cause;
@@ -57,9 +59,9 @@ public interface MultipartService {
     CompletionStage<Void> abort(UploadRef upload);
 
     /** Lists the parts after the given part number, in order. */
-    CompletionStage<PartsPage> parts(UploadRef upload, int after, int limit);
+    CompletionStage<PartPage> parts(UploadRef upload, int after, int limit);
 
-    CompletionStage<UploadsPage> uploads(UploadsRequest request);
+    CompletionStage<UploadPage> uploads(UploadsRequest request);
 
     /**
      * A request to create a multipart upload.
@@ -128,7 +130,6 @@ public interface MultipartService {
             Optional<Replica> replica,
             Supplier<Optional<Cause>> cause) {}
 
-    record PartsPage(UploadInfo upload, List<PartInfo> parts, boolean truncated) {}
 
     /**
      * A request to list uploads. The byte arrays are UTF-8 and may be empty.
@@ -145,8 +146,5 @@ public interface MultipartService {
             Optional<UploadId> uploadMarker,
             int limit) {}
 
-    record UploadsPage(List<UploadInfo> uploads, List<byte[]> commonPrefixes, Optional<NextUpload> next) {}
 
-    /** The markers for the next page. {@code uploadMarker} is empty if this page ends with a common prefix. */
-    record NextUpload(byte[] keyMarker, Optional<UploadId> uploadMarker) {}
 }

@@ -1,5 +1,8 @@
 package flare.object;
 
+import flare.metadata.Query.VersionPage;
+import flare.metadata.Query.ObjectPage;
+import flare.metadata.Query.ObjectParts;
 import flare.model.BucketId;
 import flare.model.BucketInfo;
 import flare.model.BucketRef;
@@ -73,7 +76,7 @@ public interface ObjectService {
     CompletionStage<ObjectInfo> head(VersionRef object);
 
     /** Lists an object's parts after the given part number, in order. Fails with the same errors as {@link #get}. */
-    CompletionStage<PartsPage> parts(VersionRef object, int after, int limit);
+    CompletionStage<ObjectParts> parts(VersionRef object, int after, int limit);
 
     /**
      * Deletes an object. Without a version id, removes the key, or adds a delete marker in a versioned bucket. With a
@@ -125,7 +128,7 @@ public interface ObjectService {
     /** Replaces the tags of the imported version that the replica names, and strengthens its lock. */
     CompletionStage<ObjectInfo> amendReplica(VersionRef object, Replica replica, Map<String, String> tags);
 
-    CompletionStage<VersionListing> listVersions(VersionsRequest request);
+    CompletionStage<VersionPage> listVersions(VersionsRequest request);
 
     /** Renames an object atomically. Fails with CONFLICT if the source is not the expected version. */
     CompletionStage<?> rename(RenameRequest request);
@@ -137,7 +140,7 @@ public interface ObjectService {
     record RenameRequest(
             VersionRef source, long expectedVersion, ObjectKey key, WriteCondition condition, long token) {}
 
-    CompletionStage<Listing> list(ListRequest request);
+    CompletionStage<ObjectPage> list(ListRequest request);
 
     /**
      * Identifies an object version.
@@ -250,7 +253,6 @@ public interface ObjectService {
     /** The metadata of the new object, and of the source object at the time of the copy. */
     record Copied(ObjectInfo copy, ObjectInfo source) {}
 
-    record PartsPage(ObjectInfo info, List<ObjectPart> parts, boolean truncated) {}
 
     /**
      * An object that has been opened for reading.
@@ -291,8 +293,6 @@ public interface ObjectService {
      */
     record ListRequest(BucketRef bucket, byte[] prefix, byte[] delimiter, byte[] after, int limit) {}
 
-    /** One page of objects. {@code next} is the {@code after} value for the next page, or empty on the last page. */
-    record Listing(List<ObjectInfo> objects, List<byte[]> commonPrefixes, Optional<byte[]> next) {}
 
     /**
      * A request to list versions. The byte arrays are UTF-8 and may be empty.
@@ -309,9 +309,5 @@ public interface ObjectService {
             Optional<VersionId> versionMarker,
             int limit) {}
 
-    /** One page of versions and delete markers, in key order and newest first. The last page has no {@code next}. */
-    record VersionListing(List<ObjectInfo> versions, List<byte[]> commonPrefixes, Optional<NextVersion> next) {}
 
-    /** The markers for the next page. {@code versionMarker} is empty if this page ends with a common prefix. */
-    record NextVersion(byte[] keyMarker, Optional<VersionId> versionMarker) {}
 }

@@ -1,5 +1,6 @@
 package flare.s3;
 
+import flare.metadata.Query.ObjectPage;
 import flare.auth.iam.Login;
 import flare.http.ProxySigns;
 import flare.model.BucketName;
@@ -9,7 +10,6 @@ import flare.model.PercentCode;
 import flare.model.lifecycle.LifecycleRules;
 import flare.model.target.TargetKind;
 import flare.model.target.TargetName;
-import flare.object.ObjectService.Listing;
 import flare.object.rules.NotificationRules;
 import flare.s3.op.BucketHandlers;
 import flare.s3.op.ConfigDocuments;
@@ -214,7 +214,7 @@ public final class LocalClient {
         });
     }
 
-    private static Page page(Listing listing) {
+    private static Page page(ObjectPage listing) {
         List<Item> items = listing.objects().stream()
                 .map(object -> new Item(
                         object.key().text(), object.size(), XmlWriter.iso(object.lastModified()), object.etag()))

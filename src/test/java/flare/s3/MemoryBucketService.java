@@ -1,5 +1,6 @@
 package flare.s3;
 
+import flare.metadata.Query.BucketPage;
 import flare.model.BucketId;
 import flare.model.BucketInfo;
 import flare.model.BucketInfo.Document;

@@ -1,5 +1,8 @@
 package flare.s3;
 
+import flare.metadata.Query.VersionPage;
+import flare.metadata.Query.ObjectPage;
+import flare.metadata.Query.ObjectParts;
 import flare.model.BucketRef;
 import flare.model.ByteRange;
 import flare.model.Checksum;
@@ -171,8 +174,8 @@ public final class MemoryObjectService implements ObjectService {
     }
 
     @Override
-    public CompletionStage<PartsPage> parts(VersionRef object, int after, int limit) {
-        return head(object).thenApply(info -> new PartsPage(info, List.of(), false));
+    public CompletionStage<ObjectParts> parts(VersionRef object, int after, int limit) {
+        return head(object).thenApply(info -> new ObjectParts(info, List.of(), false));
     }
 
     @Override
@@ -251,7 +254,7 @@ public final class MemoryObjectService implements ObjectService {
     }
 
     @Override
-    public CompletionStage<VersionListing> listVersions(VersionsRequest request) {
+    public CompletionStage<VersionPage> listVersions(VersionsRequest request) {
         return failed(Fault.NOT_IMPLEMENTED);
     }
 
@@ -289,11 +292,11 @@ public final class MemoryObjectService implements ObjectService {
     }
 
     @Override
-    public CompletionStage<Listing> list(ListRequest request) {
+    public CompletionStage<ObjectPage> list(ListRequest request) {
         if (missing(request.bucket()).isPresent()) {
             return failed(Fault.NO_SUCH_BUCKET);
         } else if (request.limit() == 0) {
-            return CompletableFuture.completedFuture(new Listing(List.of(), List.of(), Optional.empty()));
+            return CompletableFuture.completedFuture(new ObjectPage(List.of(), List.of(), Optional.empty()));
         }
         List<ObjectInfo> found = new ArrayList<>();
         List<byte[]> prefixes = new ArrayList<>();
@@ -309,7 +312,7 @@ public final class MemoryObjectService implements ObjectService {
                 continue;
             }
             if (found.size() + prefixes.size() == request.limit()) {
-                return CompletableFuture.completedFuture(new Listing(found, prefixes, Optional.of(last)));
+                return CompletableFuture.completedFuture(new ObjectPage(found, prefixes, Optional.of(last)));
             }
             last = entry;
             if (cut < 0) {
@@ -318,7 +321,7 @@ public final class MemoryObjectService implements ObjectService {
                 prefixes.add(entry);
             }
         }
-        return CompletableFuture.completedFuture(new Listing(found, prefixes, Optional.empty()));
+        return CompletableFuture.completedFuture(new ObjectPage(found, prefixes, Optional.empty()));
     }
 
     private static byte[] utf8(String text) {

@@ -1,5 +1,7 @@
 package flare.s3;
 
+import flare.metadata.Query.UploadPage;
+import flare.metadata.Query.PartPage;
 import flare.model.Fault;
 import flare.model.FlareException;
 import flare.model.ObjectInfo;
@@ -47,12 +49,12 @@ final class NoUploads implements MultipartService {
     }
 
     @Override
-    public CompletionStage<PartsPage> parts(UploadRef upload, int after, int limit) {
+    public CompletionStage<PartPage> parts(UploadRef upload, int after, int limit) {
         return unsupported();
     }
 
     @Override
-    public CompletionStage<UploadsPage> uploads(UploadsRequest request) {
+    public CompletionStage<UploadPage> uploads(UploadsRequest request) {
         return unsupported();
     }
 

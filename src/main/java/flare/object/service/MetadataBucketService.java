@@ -1,5 +1,6 @@
 package flare.object.service;
 
+import flare.metadata.Query.BucketPage;
 import flare.metadata.ChangeCommand;
 import flare.metadata.ChangeQuery;
 import flare.metadata.Command;
@@ -111,7 +112,7 @@ public final class MetadataBucketService implements BucketService {
     @Override
     public CompletionStage<BucketPage> list(Set<String> owners, String prefix, String after, int limit) {
         return Failures.converting(environment.metadata().read(new Query.ListBuckets(owners, prefix, after, limit)))
-                .thenApply(page -> new BucketPage(page.buckets(), page.next()));
+                ;
     }
 
     @Override

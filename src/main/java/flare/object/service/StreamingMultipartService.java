@@ -1,5 +1,7 @@
 package flare.object.service;
 
+import flare.metadata.Query.UploadPage;
+import flare.metadata.Query.PartPage;
 import flare.metadata.Command;
 import flare.metadata.CommitLimit;
 import flare.metadata.Query;
@@ -146,23 +148,20 @@ final class StreamingMultipartService implements MultipartService {
     }
 
     @Override
-    public CompletionStage<PartsPage> parts(UploadRef upload, int after, int limit) {
+    public CompletionStage<PartPage> parts(UploadRef upload, int after, int limit) {
         return read(new Query.ListParts(upload, after, limit))
-                .thenApply(page -> new PartsPage(page.upload(), page.parts(), page.truncated()));
+                ;
     }
 
     @Override
-    public CompletionStage<UploadsPage> uploads(UploadsRequest request) {
+    public CompletionStage<UploadPage> uploads(UploadsRequest request) {
         return read(new Query.ListUploads(
                         request.bucket(),
                         request.prefix(),
                         request.delimiter(),
                         new Query.UploadsMarker(request.keyMarker(), request.uploadMarker()),
                         request.limit()))
-                .thenApply(page -> new UploadsPage(
-                        page.uploads(),
-                        page.commonPrefixes(),
-                        page.next().map(mark -> new NextUpload(mark.key(), mark.upload()))));
+                ;
     }
 
     private <T> CompletionStage<T> read(Query<T> query) {

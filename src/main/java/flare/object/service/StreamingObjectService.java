@@ -1,5 +1,8 @@
 package flare.object.service;
 
+import flare.metadata.Query.VersionPage;
+import flare.metadata.Query.ObjectPage;
+import flare.metadata.Query.ObjectParts;
 import flare.data.DataNode;
 import flare.metadata.Command;
 import flare.metadata.CommitLimit;
@@ -106,13 +109,13 @@ public final class StreamingObjectService implements ObjectService {
     }
 
     @Override
-    public CompletionStage<PartsPage> parts(VersionRef object, int after, int limit) {
+    public CompletionStage<ObjectParts> parts(VersionRef object, int after, int limit) {
         return Failures.converting(buckets.with(
                         object.bucket(),
                         id -> environment
                                 .metadata()
                                 .read(new Query.ListObjectParts(id, object.key(), object.version(), after, limit))))
-                .thenApply(parts -> new PartsPage(parts.info(), parts.parts(), parts.truncated()));
+                ;
     }
 
     @Override
@@ -186,7 +189,7 @@ public final class StreamingObjectService implements ObjectService {
     }
 
     @Override
-    public CompletionStage<VersionListing> listVersions(VersionsRequest request) {
+    public CompletionStage<VersionPage> listVersions(VersionsRequest request) {
         Query.VersionsMarker after = new Query.VersionsMarker(request.keyMarker(), request.versionMarker());
         int limit = Math.max(1, request.limit());
         return Failures.converting(buckets.with(
@@ -195,11 +198,8 @@ public final class StreamingObjectService implements ObjectService {
                                 .metadata()
                                 .read(new Query.ListVersions(id, request.prefix(), request.delimiter(), after, limit))))
                 .thenApply(page -> request.limit() == 0
-                        ? new VersionListing(List.of(), List.of(), Optional.empty())
-                        : new VersionListing(
-                                page.versions(),
-                                page.commonPrefixes(),
-                                page.next().map(mark -> new NextVersion(mark.key(), mark.version()))));
+                        ? new VersionPage(List.of(), List.of(), Optional.empty())
+                        : page);
     }
 
     /** Returns the multipart service, which shares this service's upload limits. */
@@ -252,11 +252,11 @@ public final class StreamingObjectService implements ObjectService {
     }
 
     @Override
-    public CompletionStage<Listing> list(ListRequest request) {
+    public CompletionStage<ObjectPage> list(ListRequest request) {
         if (request.limit() == 0) {
             // Return an empty page, but still check that the bucket exists.
             return list(new ListRequest(request.bucket(), request.prefix(), request.delimiter(), request.after(), 1))
-                    .thenApply(page -> new Listing(List.of(), List.of(), Optional.empty()));
+                    .thenApply(page -> new ObjectPage(List.of(), List.of(), Optional.empty()));
         }
         return Failures.converting(buckets.with(
                         request.bucket(),
@@ -264,6 +264,6 @@ public final class StreamingObjectService implements ObjectService {
                                 .metadata()
                                 .read(new Query.ListObjects(
                                         id, request.prefix(), request.delimiter(), request.after(), request.limit()))))
-                .thenApply(page -> new Listing(page.objects(), page.commonPrefixes(), page.next()));
+                ;
     }
 }

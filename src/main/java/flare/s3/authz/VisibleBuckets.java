@@ -1,5 +1,6 @@
 package flare.s3.authz;
 
+import flare.metadata.Query.BucketPage;
 import flare.auth.policy.AccessRequest;
 import flare.auth.policy.Caller;
 import flare.auth.policy.PolicyEvaluator;
@@ -8,7 +9,6 @@ import flare.auth.policy.RequestContext;
 import flare.model.BucketInfo;
 import flare.model.BucketName;
 import flare.object.BucketService;
-import flare.object.BucketService.BucketPage;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

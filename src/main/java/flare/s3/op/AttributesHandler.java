@@ -1,5 +1,6 @@
 package flare.s3.op;
 
+import flare.metadata.Query.ObjectParts;
 import flare.http.Headers;
 import flare.http.HttpDate;
 import flare.model.Fault;
@@ -8,7 +9,6 @@ import flare.model.ObjectInfo;
 import flare.model.PartInfo;
 import flare.object.CustomerKey;
 import flare.object.ObjectService;
-import flare.object.ObjectService.PartsPage;
 import flare.object.ObjectService.VersionRef;
 import flare.s3.authz.AuthorizedRequest;
 import flare.s3.route.HeaderList;
@@ -69,9 +69,9 @@ public final class AttributesHandler {
         Page page = new Page(
                 PageSizes.marker(HeaderList.PART_MARKER, headers.first(HeaderList.PART_MARKER), PartInfo.MAX_NUMBER),
                 PageSizes.parse(HeaderList.MAX_PARTS, headers.first(HeaderList.MAX_PARTS), maxPage));
-        CompletionStage<PartsPage> found = requested.contains(Attribute.OBJECT_PARTS) && page.limit() > 0
+        CompletionStage<ObjectParts> found = requested.contains(Attribute.OBJECT_PARTS) && page.limit() > 0
                 ? objects.parts(object, page.after(), page.limit())
-                : objects.head(object).thenApply(info -> new PartsPage(info, List.of(), false));
+                : objects.head(object).thenApply(info -> new ObjectParts(info, List.of(), false));
         Optional<CustomerKey> customerKey =
                 EncryptionHeaders.keyForRead(headers, request.head().origin());
         return found.thenApply(parts -> {

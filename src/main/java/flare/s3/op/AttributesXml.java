@@ -1,9 +1,9 @@
 package flare.s3.op;
 
+import flare.metadata.Query.ObjectParts;
 import flare.model.Checksum;
 import flare.model.ObjectInfo;
 import flare.model.ObjectPart;
-import flare.object.ObjectService.PartsPage;
 import flare.s3.op.AttributesHandler.Attribute;
 import flare.s3.op.AttributesHandler.Page;
 import flare.s3.route.StorageClass;
@@ -16,7 +16,7 @@ final class AttributesXml {
 
     private AttributesXml() {}
 
-    static byte[] of(Set<Attribute> requested, Page page, PartsPage parts) {
+    static byte[] of(Set<Attribute> requested, Page page, ObjectParts parts) {
         ObjectInfo info = parts.info();
         return XmlWriter.document("GetObjectAttributesResponse", out -> {
             if (requested.contains(Attribute.ETAG)) {
@@ -50,7 +50,7 @@ final class AttributesXml {
         return parts.isEmpty() ? 0 : parts.get(parts.size() - 1).number();
     }
 
-    private static void writeParts(XmlWriter out, Page page, PartsPage parts) {
+    private static void writeParts(XmlWriter out, Page page, ObjectParts parts) {
         out.open("ObjectParts");
         out.element("IsTruncated", Boolean.toString(parts.truncated()));
         out.element("MaxParts", Integer.toString(page.limit()));

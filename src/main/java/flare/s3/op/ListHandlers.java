@@ -1,5 +1,6 @@
 package flare.s3.op;
 
+import flare.metadata.Query.ObjectPage;
 import flare.config.HttpSettings;
 import flare.http.RawTarget;
 import flare.model.BucketInfo;
@@ -7,7 +8,6 @@ import flare.model.BucketRef;
 import flare.model.ObjectInfo;
 import flare.model.replica.ReplicaHeader;
 import flare.object.ObjectService;
-import flare.object.ObjectService.Listing;
 import flare.s3.authz.AuthorizedRequest;
 import flare.s3.wire.Owners;
 import flare.s3.wire.Responses;
@@ -26,7 +26,7 @@ import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 public final class ListHandlers {
 
     /** Attaches the listing to a ListObjects response, so that in-process callers need not parse the XML. */
-    public static final AttributeKey<Listing> LISTING = AttributeKey.create("listing", Listing.class);
+    public static final AttributeKey<ObjectPage> LISTING = AttributeKey.create("listing", ObjectPage.class);
 
     /**
      * Confirms that a version listing has the details for an import. This is a header, because MinIO's Go client rejects

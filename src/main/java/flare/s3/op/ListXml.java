@@ -1,8 +1,8 @@
 package flare.s3.op;
 
+import flare.metadata.Query.VersionPage;
+import flare.metadata.Query.ObjectPage;
 import flare.model.ObjectInfo;
-import flare.object.ObjectService.Listing;
-import flare.object.ObjectService.VersionListing;
 import flare.s3.route.StorageClass;
 import flare.s3.wire.Owners;
 import flare.s3.wire.XmlWriter;
@@ -17,7 +17,7 @@ final class ListXml {
 
     /** @param extension writes additional elements into each entry */
     static byte[] listing(
-            ListQuery query, Listing listing, Owners.Resolver owners, BiConsumer<XmlWriter, ObjectInfo> extension) {
+            ListQuery query, ObjectPage listing, Owners.Resolver owners, BiConsumer<XmlWriter, ObjectInfo> extension) {
         return XmlWriter.document("ListBucketResult", out -> {
             UnaryOperator<String> encode = XmlWriter.encoder(query.urlEncoded());
             out.element("Name", query.bucket().name().value());
@@ -48,7 +48,7 @@ final class ListXml {
     }
 
     /** Writes the pagination elements, which differ between ListObjects and ListObjectsV2. */
-    private static void page(XmlWriter out, ListQuery query, Listing listing, UnaryOperator<String> encode) {
+    private static void page(XmlWriter out, ListQuery query, ObjectPage listing, UnaryOperator<String> encode) {
         if (query.version() == ListQuery.Version.V1) {
             out.element("Marker", encode.apply(query.startAfter()));
             if (listing.next().isPresent()) {
@@ -97,7 +97,7 @@ final class ListXml {
     }
 
     /** @param detailed true to add the provenance, tags and locks that an import compares */
-    static byte[] versions(VersionsQuery query, VersionListing listing, Owners.Resolver owners, boolean detailed) {
+    static byte[] versions(VersionsQuery query, VersionPage listing, Owners.Resolver owners, boolean detailed) {
         return XmlWriter.document("ListVersionsResult", out -> {
             UnaryOperator<String> encode = XmlWriter.encoder(query.urlEncoded());
             out.element("Name", query.bucket().name().value());
@@ -105,8 +105,8 @@ final class ListXml {
             out.element("KeyMarker", encode.apply(query.keyMarker()));
             out.element("VersionIdMarker", query.versionMarker());
             listing.next().ifPresent(next -> {
-                out.key("NextKeyMarker", encode.apply(new String(next.keyMarker(), StandardCharsets.UTF_8)));
-                next.versionMarker().ifPresent(id -> out.element("NextVersionIdMarker", id.toString()));
+                out.key("NextKeyMarker", encode.apply(new String(next.key(), StandardCharsets.UTF_8)));
+                next.version().ifPresent(id -> out.element("NextVersionIdMarker", id.toString()));
             });
             out.element("MaxKeys", Integer.toString(query.maxKeys()));
             if (!query.delimiter().isEmpty()) {

@@ -1,5 +1,6 @@
 package flare.s3.op;
 
+import flare.metadata.Query.PartPage;
 import flare.config.Settings;
 import flare.http.Conditions;
 import flare.http.Headers;
@@ -27,7 +28,6 @@ import flare.object.Encryption;
 import flare.object.EncryptionDefaults;
 import flare.object.MultipartService;
 import flare.object.MultipartService.CompletedPart;
-import flare.object.MultipartService.PartsPage;
 import flare.s3.authz.AuthorizedRequest;
 import flare.s3.authz.WriteOptions;
 import flare.s3.route.CopySource;
@@ -271,7 +271,7 @@ public final class MultipartHandlers {
         int after = PageSizes.marker("part-number-marker", target.parameter("part-number-marker"), PartInfo.MAX_NUMBER);
         return uploadRef(bucket, key, request)
                 .thenCompose(upload -> uploads.parts(upload, after, Math.max(1, limit))
-                        .thenApply(page -> limit > 0 ? page : new PartsPage(page.upload(), List.of(), false))
+                        .thenApply(page -> limit > 0 ? page : new PartPage(page.upload(), List.of(), false))
                         .thenApply(page -> hideSecretChecksums(page, request))
                         .thenCompose(page -> {
                             Optional<String> owner = page.upload().extras().owner();
@@ -290,7 +290,7 @@ public final class MultipartHandlers {
      * Removes the part checksums of an SSE-C upload, unless the request has the customer key. The checksums reveal
      * information about the plaintext.
      */
-    private static PartsPage hideSecretChecksums(PartsPage page, AuthorizedRequest request) {
+    private static PartPage hideSecretChecksums(PartPage page, AuthorizedRequest request) {
         ObjectExtras extras = page.upload().extras();
         if (page.upload().algorithm().isEmpty() || !EncryptionHeaders.needsCustomerKey(extras)) {
             return page;
@@ -304,7 +304,7 @@ public final class MultipartHandlers {
                 .map(part -> new PartInfo(
                         part.number(), part.version(), part.size(), part.etag(), part.lastModified(), Optional.empty()))
                 .toList();
-        return new PartsPage(page.upload(), parts, page.truncated());
+        return new PartPage(page.upload(), parts, page.truncated());
     }
 
     public CompletionStage<HttpResponse> listUploads(BucketRef bucket, AuthorizedRequest request) {

@@ -1,5 +1,8 @@
 package flare.s3.op;
 
+import flare.metadata.Query.UploadsMarker;
+import flare.metadata.Query.UploadPage;
+import flare.metadata.Query.PartPage;
 import flare.model.BucketName;
 import flare.model.ObjectInfo;
 import flare.model.ObjectKey;
@@ -47,7 +50,7 @@ final class MultipartXml {
         });
     }
 
-    static byte[] parts(BucketName bucket, MultipartService.PartsPage page, Owner owner, int after, int limit) {
+    static byte[] parts(BucketName bucket, PartPage page, Owner owner, int after, int limit) {
         return XmlWriter.document("ListPartsResult", out -> {
             out.element("Bucket", bucket.value());
             out.element("Key", page.upload().key().text());
@@ -83,21 +86,21 @@ final class MultipartXml {
     }
 
     /** Returns markers that point to the page's last upload or common prefix, or empty markers for an empty page. */
-    private static MultipartService.NextUpload lastMarkers(MultipartService.UploadsPage page) {
+    private static UploadsMarker lastMarkers(UploadPage page) {
         List<UploadInfo> uploads = page.uploads();
         List<byte[]> prefixes = page.commonPrefixes();
         byte[] prefix = prefixes.isEmpty() ? new byte[0] : prefixes.get(prefixes.size() - 1);
         if (uploads.isEmpty()) {
-            return new MultipartService.NextUpload(prefix, Optional.empty());
+            return new UploadsMarker(prefix, Optional.empty());
         }
         UploadInfo last = uploads.get(uploads.size() - 1);
         byte[] key = last.key().text().getBytes(StandardCharsets.UTF_8);
         return Arrays.compareUnsigned(prefix, key) > 0
-                ? new MultipartService.NextUpload(prefix, Optional.empty())
-                : new MultipartService.NextUpload(key, Optional.of(last.id()));
+                ? new UploadsMarker(prefix, Optional.empty())
+                : new UploadsMarker(key, Optional.of(last.id()));
     }
 
-    static byte[] uploads(UploadsQuery query, MultipartService.UploadsPage page, Owners.Resolver owners) {
+    static byte[] uploads(UploadsQuery query, UploadPage page, Owners.Resolver owners) {
         return XmlWriter.document("ListMultipartUploadsResult", out -> {
             UnaryOperator<String> encode = XmlWriter.encoder(query.urlEncoded());
             out.element("Bucket", query.bucket().name().value());
@@ -105,11 +108,11 @@ final class MultipartXml {
             out.element(
                     "UploadIdMarker",
                     query.uploadMarker().map(UploadId::toString).orElse(""));
-            MultipartService.NextUpload next = page.next().orElseGet(() -> lastMarkers(page));
-            out.key("NextKeyMarker", encode.apply(new String(next.keyMarker(), StandardCharsets.UTF_8)));
+            UploadsMarker next = page.next().orElseGet(() -> lastMarkers(page));
+            out.key("NextKeyMarker", encode.apply(new String(next.key(), StandardCharsets.UTF_8)));
             out.element(
                     "NextUploadIdMarker",
-                    next.uploadMarker().map(UploadId::toString).orElse(""));
+                    next.upload().map(UploadId::toString).orElse(""));
             out.element("Prefix", encode.apply(query.prefix()));
             if (!query.delimiter().isEmpty()) {
                 out.element("Delimiter", encode.apply(query.delimiter()));

@@ -1,5 +1,7 @@
 package flare.s3.op;
 
+import flare.metadata.Query.VersionPage;
+import flare.metadata.Query.ObjectPage;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -13,8 +15,6 @@ import flare.model.FlareException;
 import flare.model.ObjectAttributes;
 import flare.model.ObjectInfo;
 import flare.model.ObjectKey;
-import flare.object.ObjectService.Listing;
-import flare.object.ObjectService.VersionListing;
 import flare.s3.MemoryObjectService;
 import flare.s3.TestPort;
 import flare.s3.wire.ErrorMapping;
@@ -103,10 +103,10 @@ class S3XmlTest {
         VersionsQuery query =
                 VersionsQuery.parse(query(ListQuery.Version.V1, "/object").bucket(), RawTarget.parse("/object"), 10);
 
-        byte[] versions = ListXml.versions(query, new VersionListing(one, List.of(), Optional.empty()), OWNERS, false);
+        byte[] versions = ListXml.versions(query, new VersionPage(one, List.of(), Optional.empty()), OWNERS, false);
         byte[] objects = ListXml.listing(
                 query(ListQuery.Version.V1, "/object"),
-                new Listing(one, List.of(), Optional.empty()),
+                new ObjectPage(one, List.of(), Optional.empty()),
                 OWNERS,
                 (out, object) -> {});
 
@@ -117,7 +117,7 @@ class S3XmlTest {
     @Test
     void listsControlCharactersInPrefixesAndMarkersAsReferences() {
         byte[] name = "a\u000bb/".getBytes(StandardCharsets.UTF_8);
-        Listing page = new Listing(List.of(), List.of(name), Optional.of(name));
+        ObjectPage page = new ObjectPage(List.of(), List.of(name), Optional.of(name));
 
         byte[] document =
                 ListXml.listing(query(ListQuery.Version.V1, "/object?delimiter=/"), page, OWNERS, (out, object) -> {});
@@ -221,13 +221,13 @@ class S3XmlTest {
         return ListQuery.parse(version, BucketRef.named(BUCKET), RawTarget.parse(target), 1000);
     }
 
-    private static Listing page(String... keys) {
+    private static ObjectPage page(String... keys) {
         List<ObjectInfo> objects = java.util.Arrays.stream(keys)
                 .map(key -> new ObjectInfo(
                         ObjectKey.of(key), 1, 5, "abc", MemoryObjectService.EPOCH, ObjectAttributes.NONE))
                 .toList();
         byte[] prefix = "a dir/".getBytes(StandardCharsets.UTF_8);
-        return new Listing(objects, List.of(prefix), Optional.of(prefix));
+        return new ObjectPage(objects, List.of(prefix), Optional.of(prefix));
     }
 
     private static void assertGolden(String name, byte[] document) throws IOException {

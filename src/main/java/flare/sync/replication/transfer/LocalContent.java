@@ -1,5 +1,6 @@
 package flare.sync.replication.transfer;
 
+import flare.metadata.Query.ObjectParts;
 import flare.model.ByteRange;
 import flare.model.Fault;
 import flare.model.FlareException;
@@ -90,7 +91,7 @@ final class LocalContent implements Content {
     public List<Long> readPartSizes(int parts) {
         List<Long> sizes = new ArrayList<>();
         int after = 0;
-        ObjectService.PartsPage page;
+        ObjectParts page;
         do {
             page = store.metadata().await(store.objects().parts(reference, after, PARTS_PAGE));
             for (ObjectPart part : page.parts()) {
