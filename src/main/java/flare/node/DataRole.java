@@ -8,7 +8,6 @@ import flare.data.CopyProvider;
 import flare.data.DataNode;
 import flare.data.DataNodeException;
 import flare.data.health.Prober;
-import flare.data.store.ChunkStore;
 import flare.data.store.FileChunkStore;
 import flare.data.store.LocalDataNode;
 import flare.data.store.StoreIdentity;
@@ -129,7 +128,7 @@ final class DataRole {
             DataNodeClients peers,
             Optional<ManagedDisks> listed) {
 
-        LocalDataNode node(ChunkStore store) {
+        LocalDataNode node(FileChunkStore store) {
             return new LocalDataNode(store, this::source, Materializer.matFromSystem(system.classicSystem()));
         }
 
@@ -199,7 +198,7 @@ final class DataRole {
                 slots.get(index).reject(state.describeFailure());
                 continue;
             }
-            ChunkStore store = readable.get().store();
+            FileChunkStore store = readable.get().store();
             LocalDataNode node = nodes.get(store.uuid());
             if (node == null || !node.store().equals(store)) {
                 node = wiring.node(store);

@@ -8,7 +8,6 @@ import flare.data.disk.DiskThreads;
 import flare.data.pack.ChunkLocks;
 import flare.data.pack.DeadRecords.DeadRecord;
 import flare.data.pack.PackedCopy;
-import flare.data.store.ChunkStore.WriteSpec;
 import flare.data.store.DiscardedCopies.Scan;
 import flare.data.store.DiscardedWindow.Place;
 import flare.model.ChunkId;

@@ -14,7 +14,6 @@ import flare.data.disk.FailStopDisk;
 import flare.data.pack.PackedChunk;
 import flare.data.store.ChunkFile.Footer;
 import flare.data.store.ChunkFile.Header;
-import flare.data.store.ChunkStore.WriteSpec;
 import flare.util.Hashes;
 import flare.util.memory.BufferPool;
 import java.io.IOException;

@@ -9,7 +9,6 @@ import flare.data.disk.FailStopDisk;
 import flare.data.pack.PackedChunk;
 import flare.data.pack.Packs;
 import flare.data.store.ChunkFile.Header;
-import flare.data.store.ChunkStore.WriteSpec;
 import flare.model.ChunkId;
 import java.nio.file.Path;
 import java.util.List;

@@ -42,11 +42,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A {@link ChunkStore} that keeps chunks in files and packs, in a directory that it locks exclusively. It opens
- * and closes the store, reports its health, and passes requests to {@link ChunkWrites}, {@link ChunkReads} and {@link
- * ChunkListing}.
+ * The chunks on one data node's disk, kept in files and packs in a directory that the store locks exclusively. Writes
+ * are acknowledged only when durable, and data is returned only after its checksum is verified. Chunk files are
+ * immutable: they appear atomically, and later move to the trash or to quarantine.
+ *
+ * <p>This class opens and closes the store, reports its health, and passes requests to {@link ChunkWrites}, {@link
+ * ChunkReads} and {@link ChunkListing}.
+ *
+ * <p>Operations fail with {@link DataNodeException}. An upstream failure of a sink is passed on unchanged.
  */
-public final class FileChunkStore implements ChunkStore {
+public final class FileChunkStore implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(FileChunkStore.class);
     private static final int INVENTORY_WINDOW = 64 * 1024;
@@ -194,22 +199,27 @@ public final class FileChunkStore implements ChunkStore {
         }
     }
 
-    @Override
     public UUID uuid() {
         return directory.identity().node();
     }
 
-    @Override
+    /** Returns the store's cluster, or empty if it has not joined one yet. */
     public Optional<UUID> cluster() {
         return directory.identity().cluster();
     }
 
-    @Override
+    /**
+     * Durably records that the store belongs to the given cluster. Does nothing if that is already recorded, and fails
+     * with REFUSED if the store belongs to a different cluster.
+     */
     public void adoptCluster(UUID cluster) {
         directory.adoptCluster(cluster);
     }
 
-    @Override
+    /**
+     * Permanently enables packs for new small chunks, in the background. Existing files are not converted. Versions of
+     * Flare without pack support can no longer open the directory afterwards. Repeated calls are cheap.
+     */
     public void packSmallChunks() {
         if (settings.packs() && copies.packs().isEmpty() && opening.compareAndSet(false, true)) {
             threads.call(() -> {
@@ -249,27 +259,23 @@ public final class FileChunkStore implements ChunkStore {
         }
     }
 
-    @Override
+    /** Writes one copy. A failed or canceled stream leaves nothing behind. */
     public Sink<ByteString, CompletionStage<CopyReceipt>> write(ChunkId chunk, WriteSpec spec) {
         return writes.sink(chunk, spec);
     }
 
-    @Override
     public CompletionStage<CopyReceipt> write(ChunkId chunk, WriteSpec spec, ByteString whole) {
         return writes.write(chunk, spec, whole);
     }
 
-    @Override
     public CompletionStage<CopyContent> read(ChunkId chunk, int firstBlock, int blocks) {
         return reads.read(chunk, firstBlock, blocks);
     }
 
-    @Override
     public CompletionStage<CopyReceipt> verify(ChunkId chunk) {
         return reads.verify(chunk);
     }
 
-    @Override
     public CompletionStage<Boolean> delete(ChunkId chunk, long freedIndex) {
         return threads.call(() -> {
                     disk.checkNotFailed();
@@ -278,22 +284,20 @@ public final class FileChunkStore implements ChunkStore {
                 .thenCompose(Function.identity());
     }
 
-    @Override
+    /** See {@link flare.data.DataNode#restore}. */
     public CompletionStage<CopyReceipt> restore(ChunkId chunk, CopyReceipt expected) {
         return restores.restore(chunk, expected);
     }
 
-    @Override
     public CompletionStage<List<ChunkId>> inventory(Optional<ChunkId> after, int limit) {
         return listing.page(after, limit);
     }
 
-    @Override
+    /** Counts the chunks by listing all directories. */
     public CompletionStage<Long> count() {
         return listing.count();
     }
 
-    @Override
     public CompletionStage<NodeHealth> health() {
         return threads.callWithPriority(() -> {
             DiskState state = diskState();
@@ -326,7 +330,7 @@ public final class FileChunkStore implements ChunkStore {
         return new StoreProbe(disk, layout, uuid());
     }
 
-    @Override
+    /** Returns true while the pack index is being rebuilt or cannot be opened. Returns false if the disk has failed. */
     public boolean isWaitingForPacks() {
         return disk.failure().isEmpty()
                 && copies.packs().filter(packs -> !packs.isReady()).isPresent();
@@ -364,7 +368,7 @@ public final class FileChunkStore implements ChunkStore {
         return files.quarantinedCount();
     }
 
-    @Override
+    /** Returns the estimated number of free inodes, or -1 if it is unlimited or unknown. Does not block. */
     public long freeInodes() {
         return space.freeInodes();
     }
@@ -381,7 +385,7 @@ public final class FileChunkStore implements ChunkStore {
         return trash.usage();
     }
 
-    @Override
+    /** Empties the trash immediately and returns what remains in it. */
     public CompletionStage<TrashUsage> emptyTrash() {
         return copies.packs()
                 .map(Packs::compactAll)
@@ -389,13 +393,15 @@ public final class FileChunkStore implements ChunkStore {
                 .thenCompose(freed -> trash.empty(threads));
     }
 
-    @Override
+    /** See {@link flare.data.DataNode#releaseTrash}. */
     public void releaseTrash() {
         trash.release();
     }
 
-    /** Measures in the temporary directory, because any file left behind there is removed at the next start. */
-    @Override
+    /**
+     * Measures the fsync latency for about half a second. Fails with BUSY if a measurement is already running. Measures
+     * in the temporary directory, because any file left behind there is removed at the next start.
+     */
     public CompletionStage<SyncTimes> measureSyncs() {
         if (!measuring.compareAndSet(false, true)) {
             return CompletableFuture.failedStage(

@@ -5,7 +5,6 @@ import flare.data.CopyProvider;
 import flare.data.DataNode;
 import flare.data.DataNodeException;
 import flare.data.DataNodeException.Kind;
-import flare.data.store.ChunkStore.WriteSpec;
 import flare.model.ChunkId;
 import flare.model.FlareException;
 import flare.telemetry.CrashPoint;
@@ -22,22 +21,22 @@ import org.apache.pekko.stream.Materializer;
 import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.util.ByteString;
 
-/** A data node in this process, backed by a {@link ChunkStore}. */
+/** A data node in this process, backed by a {@link FileChunkStore}. */
 public final class LocalDataNode implements DataNode, AutoCloseable {
 
-    private final ChunkStore store;
+    private final FileChunkStore store;
     private final Function<PullRequest, CopyProvider> sources;
     private final Materializer materializer;
 
     /** @param sources returns a client for a node from which {@link #pull} or {@link #reconstruct} fetches a copy */
-    public LocalDataNode(ChunkStore store, Function<PullRequest, CopyProvider> sources, Materializer materializer) {
+    public LocalDataNode(FileChunkStore store, Function<PullRequest, CopyProvider> sources, Materializer materializer) {
         this.store = store;
         this.sources = sources;
         this.materializer = materializer;
     }
 
     /** Returns the store, for operations that only the owning process may perform. */
-    public ChunkStore store() {
+    public FileChunkStore store() {
         return store;
     }
 

@@ -4,7 +4,6 @@ import flare.data.DataNodeException;
 import flare.data.DataNodeException.Kind;
 import flare.data.disk.FailStopDisk;
 import flare.data.pack.Packs;
-import flare.data.store.ChunkStore.TrashUsage;
 import flare.util.io.IoReason;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import flare.data.CorruptChunkException;
 import flare.data.disk.ForgetfulDisk;
-import flare.data.store.ChunkStore.WriteSpec;
 import flare.model.BlobId;
 import flare.model.ChunkId;
 import java.io.IOException;

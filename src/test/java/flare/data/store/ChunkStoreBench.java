@@ -7,7 +7,6 @@ import flare.data.CorruptChunkException;
 import flare.data.disk.FailStopDisk;
 import flare.data.disk.LocalDisk;
 import flare.data.store.ChunkFile.Header;
-import flare.data.store.ChunkStore.WriteSpec;
 import flare.model.BlobId;
 import flare.model.ChunkId;
 import java.io.IOException;

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import flare.data.DataNodeException;
 import flare.data.DataNodeException.Kind;
 import flare.data.disk.ForgetfulDisk;
-import flare.data.store.ChunkStore.WriteSpec;
 import flare.model.ChunkId;
 import flare.testing.Results;
 import flare.testing.Seed;

@@ -14,8 +14,6 @@ import flare.data.DataNode.DiskState;
 import flare.data.DataNodeException;
 import flare.data.DataNodeException.Kind;
 import flare.data.disk.ForgetfulDisk;
-import flare.data.store.ChunkStore.TrashUsage;
-import flare.data.store.ChunkStore.WriteSpec;
 import flare.model.ChunkId;
 import java.io.IOException;
 import java.nio.file.Files;

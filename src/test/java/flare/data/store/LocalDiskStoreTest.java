@@ -13,7 +13,6 @@ import flare.data.DataNodeException.Kind;
 import flare.data.disk.Disk;
 import flare.data.disk.LocalDisk;
 import flare.data.disk.UnprivilegedDisk;
-import flare.data.store.ChunkStore.WriteSpec;
 import flare.model.ChunkId;
 import flare.telemetry.SyncTimes;
 import java.io.IOException;

@@ -13,7 +13,6 @@ import flare.data.DataNodeException;
 import flare.data.DataNodeException.Kind;
 import flare.data.disk.ForgetfulDisk;
 import flare.data.pack.PackedChunk;
-import flare.data.store.ChunkStore.WriteSpec;
 import flare.data.store.StoreIdentity.Expected;
 import flare.model.ChunkId;
 import java.io.IOException;

@@ -4,7 +4,6 @@ import static flare.data.store.StoreFixture.await;
 
 import flare.data.DataNode.CopyReceipt;
 import flare.data.disk.LocalDisk;
-import flare.data.store.ChunkStore.WriteSpec;
 import flare.data.store.FileChunkStore.Packing;
 import flare.data.store.FileChunkStore.Platform;
 import flare.data.store.StoreIdentity.Expected;

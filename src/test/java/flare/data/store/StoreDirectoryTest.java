@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import flare.data.DataNodeException;
 import flare.data.disk.Disk;
 import flare.data.disk.ForgetfulDisk;
-import flare.data.store.ChunkStore.WriteSpec;
 import flare.data.store.StoreIdentity.Expected;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;

@@ -8,7 +8,6 @@ import flare.data.disk.Disk;
 import flare.data.disk.ReadFaults;
 import flare.data.pack.ForgetfulRows;
 import flare.data.pack.PackLimits;
-import flare.data.store.ChunkStore.WriteSpec;
 import flare.data.store.FileChunkStore.Packing;
 import flare.data.store.FileChunkStore.Platform;
 import flare.data.store.StoreIdentity.Expected;
@@ -95,11 +94,11 @@ public final class StoreFixture implements AutoCloseable {
         return (int) crc.getValue();
     }
 
-    CopyReceipt put(ChunkStore store, ChunkId chunk, byte[] bytes) {
+    CopyReceipt put(FileChunkStore store, ChunkId chunk, byte[] bytes) {
         return put(store, chunk, bytes, WriteSpec.upload(bytes.length));
     }
 
-    CopyReceipt put(ChunkStore store, ChunkId chunk, byte[] bytes, WriteSpec order) {
+    CopyReceipt put(FileChunkStore store, ChunkId chunk, byte[] bytes, WriteSpec order) {
         // Write half of the chunks without a stream, as small objects are written.
         return await(
                 bytes.length % 2 == 0
@@ -115,11 +114,11 @@ public final class StoreFixture implements AutoCloseable {
         return Source.from(pieces);
     }
 
-    byte[] get(ChunkStore store, ChunkId chunk) {
+    byte[] get(FileChunkStore store, ChunkId chunk) {
         return get(store, chunk, 0, Integer.MAX_VALUE);
     }
 
-    byte[] get(ChunkStore store, ChunkId chunk, int firstBlock, int blocks) {
+    byte[] get(FileChunkStore store, ChunkId chunk, int firstBlock, int blocks) {
         return drain(await(store.read(chunk, firstBlock, blocks)));
     }
 

@@ -6,7 +6,6 @@ import flare.data.disk.Disk;
 import flare.data.disk.DiskThreads;
 import flare.data.disk.FailStopDisk;
 import flare.data.disk.ForgetfulDisk;
-import flare.data.store.ChunkStore.TrashUsage;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.nio.file.Path;

@@ -1,0 +1,3 @@
+package flare.data.store;
+
+public record TrashUsage(long files, long bytes) {}
