@@ -10,7 +10,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.Done;
 import org.apache.pekko.NotUsed;
@@ -67,20 +66,14 @@ public interface DataNode extends CopyProvider {
      * requested length and checksum (invariant E5). Fails with REFUSED only if this node rejects the request.
      * The failure of a source is never reported as REFUSED.
      */
-    default CompletionStage<CopyReceipt> reconstruct(ChunkId shard, ReconstructRequest request) {
-        return CompletableFuture.failedFuture(new DataNodeException(
-                DataNodeException.Kind.REFUSED, "Data node " + uuid() + " does not support shard reconstruction"));
-    }
+    CompletionStage<CopyReceipt> reconstruct(ChunkId shard, ReconstructRequest request);
 
     /**
      * Returns a deleted or quarantined copy to service if it is intact and as expected. If a copy is already in
      * service, returns its receipt. Fails with NOT_FOUND if the node has none, and with BUSY if a search is still running
      * after a short wait.
      */
-    default CompletionStage<CopyReceipt> restore(ChunkId chunk, CopyReceipt expected) {
-        return CompletableFuture.failedFuture(new DataNodeException(
-                DataNodeException.Kind.REFUSED, "Data node " + uuid() + " does not support restoring copies"));
-    }
+    CompletionStage<CopyReceipt> restore(ChunkId chunk, CopyReceipt expected);
 
     /**
      * Lists the stored chunk ids after {@code after}, in id order, except copies that are known to be corrupt. A page
@@ -95,18 +88,12 @@ public interface DataNode extends CopyProvider {
      * Reports that repair needs nothing that the node deleted before its start, so that a full disk may empty its whole
      * trash.
      */
-    default CompletionStage<Done> releaseTrash() {
-        return CompletableFuture.failedFuture(new DataNodeException(
-                DataNodeException.Kind.REFUSED, "Data node " + uuid() + " does not support releasing its trash"));
-    }
+    CompletionStage<Done> releaseTrash();
 
     CompletionStage<NodeHealth> health();
 
     /** Measures the disk's fsync latency for about half a second. Fails with REFUSED if this is unsupported. */
-    default CompletionStage<SyncTimes> measureSyncs() {
-        return CompletableFuture.failedFuture(new DataNodeException(
-                DataNodeException.Kind.REFUSED, "Data node " + uuid() + " does not support fsync measurements"));
-    }
+    CompletionStage<SyncTimes> measureSyncs();
 
     /** The length and checksum that the node computed from the stored bytes. */
     record CopyReceipt(long length, int crc32c) {

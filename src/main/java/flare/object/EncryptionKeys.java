@@ -5,7 +5,6 @@ import flare.model.encryption.NamedKey;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** Administration of the cluster's encryption keys. Stages fail with {@link flare.model.FlareException}. */
@@ -95,27 +94,19 @@ public interface EncryptionKeys {
     /** The other processes of the cluster. The methods complete normally even if a process is unreachable. */
     interface Peers {
 
-        Peers NONE = fingerprint -> CompletableFuture.completedStage(Optional.empty());
-
         /** Fetches a key that this process lacks. Returns empty if no reachable process has it. */
         CompletionStage<Optional<byte[]>> fetch(String fingerprint);
 
         /** Fails with CONFLICT if the static key of a reachable process has another fingerprint, or only one side has a key. */
-        default CompletionStage<Void> requireSameStaticKey(Optional<String> fingerprint) {
-            return CompletableFuture.completedStage(null);
-        }
+        CompletionStage<Void> requireSameStaticKey(Optional<String> fingerprint);
 
         /**
          * Returns, for each other process, the number of disk failures that destroy its shares of each key. The map of
          * an unreachable process is empty.
          */
-        default CompletionStage<List<Map<String, Integer>>> shareLosses() {
-            return CompletableFuture.completedStage(List.of());
-        }
+        CompletionStage<List<Map<String, Integer>>> shareLosses();
 
         /** Notifies the other processes of a new key. Completes when all reachable ones have fetched it. */
-        default CompletionStage<Void> announceNewKey() {
-            return CompletableFuture.completedStage(null);
-        }
+        CompletionStage<Void> announceNewKey();
     }
 }

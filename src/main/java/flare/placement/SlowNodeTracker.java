@@ -40,11 +40,8 @@ public final class SlowNodeTracker {
      *
      * @param transfers the kind of transfer for log messages, such as "reads"
      * @param nanos a monotonic clock, such as {@link System#nanoTime}
+     * @param names returns the name of a node for log messages
      */
-    public SlowNodeTracker(String transfers, LongSupplier nanos) {
-        this(transfers, nanos, NodeId::toString);
-    }
-
     public SlowNodeTracker(String transfers, LongSupplier nanos, Function<NodeId, String> names) {
         this.names = names;
         this.transfers = transfers;

@@ -2,6 +2,7 @@ package flare.object;
 
 import flare.chunk.BlockCrcs;
 import flare.chunk.RunningCrc;
+import flare.data.BasicDataNode;
 import flare.data.DataNode;
 import flare.data.DataNodeException;
 import flare.data.DataNodeException.Kind;
@@ -31,7 +32,7 @@ import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 
 /** An in-memory data node with injectable faults. An offset of -1 disables a fault. */
-public final class MemoryDataNode implements DataNode {
+public final class MemoryDataNode implements BasicDataNode {
 
     private static final int READ_PIECE_BYTES = 48 * 1024 + 5;
 

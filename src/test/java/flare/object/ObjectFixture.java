@@ -29,6 +29,7 @@ import flare.model.layout.CodingPolicy;
 import flare.model.layout.FailureDomain;
 import flare.object.ObjectService.ObjectRead;
 import flare.object.ObjectService.PutRequest;
+import flare.object.common.FakeKeyPeers;
 import flare.object.common.ObjectEnvironment;
 import flare.object.service.StreamingObjectService;
 import flare.placement.ExcludedNodes;
@@ -85,8 +86,8 @@ public final class ObjectFixture implements AutoCloseable {
     /** Nodes that count as running in this process. */
     final Set<NodeId> local = java.util.concurrent.ConcurrentHashMap.newKeySet();
 
-    final SlowNodeTracker slowReadNodes = new SlowNodeTracker("reads", System::nanoTime);
-    final SlowNodeTracker slowWriteNodes = new SlowNodeTracker("writes", System::nanoTime);
+    final SlowNodeTracker slowReadNodes = new SlowNodeTracker("reads", System::nanoTime, NodeId::toString);
+    final SlowNodeTracker slowWriteNodes = new SlowNodeTracker("writes", System::nanoTime, NodeId::toString);
     public final RecordingMetadata metadata;
     final SimpleMeterRegistry meters = new SimpleMeterRegistry();
     public final ObjectService service;
@@ -200,7 +201,7 @@ public final class ObjectFixture implements AutoCloseable {
                         Optional.empty(),
                         List.of(),
                         Optional.empty(),
-                        EncryptionKeys.Peers.NONE,
+                        FakeKeyPeers.NONE,
                         Optional.empty(),
                         false),
                 meters,

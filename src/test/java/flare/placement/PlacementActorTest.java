@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 class PlacementActorTest {
 
     private final AtomicLong nanos = new AtomicLong();
-    private final SlowNodeTracker pace = new SlowNodeTracker("writes", nanos::get);
+    private final SlowNodeTracker pace = new SlowNodeTracker("writes", nanos::get, NodeId::toString);
     private final BehaviorTestKit<PlacementActor.Command> actor =
             BehaviorTestKit.create(PlacementActor.create(Strategy.ROUND_ROBIN, pace));
 

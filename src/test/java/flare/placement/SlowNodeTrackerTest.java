@@ -17,7 +17,7 @@ class SlowNodeTrackerTest {
     private static final NodeId NODE = new NodeId(1);
 
     private final AtomicLong nanos = new AtomicLong(Long.MAX_VALUE - 5);
-    private final SlowNodeTracker pace = new SlowNodeTracker("reads", nanos::get);
+    private final SlowNodeTracker pace = new SlowNodeTracker("reads", nanos::get, NodeId::toString);
 
     private void transfers(boolean late, int times) {
         for (int i = 0; i < times; i++) {

@@ -18,6 +18,7 @@ import flare.metadata.ClusterSettings;
 import flare.metadata.Command;
 import flare.metadata.FeatureLevel;
 import flare.metadata.group.RaftTransport;
+import flare.metadata.peer.OneDirectory;
 import flare.metadata.peer.RaftCluster;
 import flare.metadata.peer.RaftMetadata;
 import flare.model.BucketInfo.Document;
@@ -152,7 +153,7 @@ class PermissionChangesOnThreeNodesTest {
                         "127.0.0.1",
                         OptionalInt.empty(),
                         RaftTransport.plain());
-                starts.add(threads.submit(() -> RaftMetadata.start(system, options, Clock.systemUTC(), failure -> {
+                starts.add(threads.submit(() -> OneDirectory.start(system, options, Clock.systemUTC(), failure -> {
                     throw new AssertionError(failure);
                 })));
             }

@@ -29,9 +29,7 @@ public interface Disk {
     DiskFile create(Path file) throws IOException;
 
     /** Creates a file that may use direct I/O for large aligned writes. The file still needs an fsync. */
-    default DiskFile createLarge(Path file) throws IOException {
-        return create(file);
-    }
+    DiskFile createLarge(Path file) throws IOException;
 
     /**
      * Opens a file for reading. Never follows a link or blocks on a pipe. Throws
@@ -50,9 +48,7 @@ public interface Disk {
     boolean exists(Path path);
 
     /** Like {@link #exists}, but may follow links. It is cheaper for missing files. */
-    default boolean hasFile(Path file) {
-        return exists(file);
-    }
+    boolean hasFile(Path file);
 
     /** Returns the size in bytes, without following links. */
     long size(Path file) throws IOException;
@@ -68,22 +64,16 @@ public interface Disk {
     Space space(Path directory) throws IOException;
 
     /** Returns empty if the number of inodes is unlimited or unknown. Takes several milliseconds. */
-    default Optional<Inodes> inodes(Path directory) {
-        return Optional.empty();
-    }
+    Optional<Inodes> inodes(Path directory);
 
     /** Locks the file exclusively. Throws {@link LockedException} if it is already locked. */
     Closeable lock(Path file) throws IOException;
 
     /** Like {@link #lock}, but throws {@link java.nio.file.NoSuchFileException} instead of creating the file. */
-    default Closeable lockExisting(Path file) throws IOException {
-        return lock(file);
-    }
+    Closeable lockExisting(Path file) throws IOException;
 
     /** Like {@link #lock}, but works on a read-only file system, and excludes only writers. */
-    default Closeable lockForReading(Path file) throws IOException {
-        return lock(file);
-    }
+    Closeable lockForReading(Path file) throws IOException;
 
     record Space(long total, long usable) {}
 

@@ -82,11 +82,7 @@ public final class RaftMetadata implements Metadata, AutoCloseable {
             Consumer<String> onStep,
             Optional<String> advertise) {
 
-        static final Disks NONE = new Disks(DiskSet.NONE, Optional.empty(), Set.of(), step -> {});
-
-        public Disks(DiskSet set, Optional<UUID> cluster, Set<Integer> otherPorts, Consumer<String> onStep) {
-            this(set, cluster, otherPorts, onStep, Optional.empty());
-        }
+        static final Disks NONE = new Disks(DiskSet.NONE, Optional.empty(), Set.of(), step -> {}, Optional.empty());
     }
 
     private static final Logger LOG = LoggerFactory.getLogger(RaftMetadata.class);
@@ -173,28 +169,12 @@ public final class RaftMetadata implements Metadata, AutoCloseable {
     }
 
     /**
-     * Starts the local peer. There may be no leader and no session yet ({@link #status}).
-     *
-     * @param onFailure called once if the state can no longer be trusted; the process must then stop
-     * @throws IOException with a message for the operator, if the directory cannot be used
-     * @throws flare.config.InvalidSettingException if the settings are inconsistent
-     */
-    public static RaftMetadata start(ActorSystem<?> system, Options options, Clock clock, Consumer<Throwable> onFailure)
-            throws IOException {
-        return start(system, options, Disks.NONE, clock, new ChangeSignal(System::nanoTime), onFailure);
-    }
-
-    static RaftMetadata start(
-            ActorSystem<?> system, Options options, RatisNode.Replicated replicated, Consumer<Throwable> onFailure)
-            throws IOException {
-        return start(system, options, Disks.NONE, replicated, new StoreMemory.SharedCache(), onFailure);
-    }
-
-    /**
      * Starts the peers on the disks, and the one in the options' directory if it still exists. The peers share the block
-     * cache and divide the write buffer.
+     * cache and divide the write buffer. There may be no leader and no session yet ({@link #status}).
      *
      * @param onFailure called once if no peer can or may run any more; the process must then stop
+     * @throws IOException with a message for the operator, if a directory cannot be used
+     * @throws flare.config.InvalidSettingException if the settings are inconsistent
      */
     public static RaftMetadata start(
             ActorSystem<?> system,

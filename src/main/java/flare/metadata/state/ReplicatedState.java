@@ -24,14 +24,10 @@ public interface ReplicatedState extends AutoCloseable {
     long stampMillis();
 
     /** Returns true if the bucket has a change log, without reading from the disk. Thread-safe. */
-    default boolean isLogged(BucketId bucket) {
-        return false;
-    }
+    boolean isLogged(BucketId bucket);
 
     /** Returns the index of the last entry since the state was opened that changed a change log or its readers. */
-    default long lastChangeLogIndex() {
-        return 0;
-    }
+    long lastChangeLogIndex();
 
     /**
      * Applies the commands of one log entry in order, each seeing the effects of the previous ones. All effects and the
@@ -56,20 +52,16 @@ public interface ReplicatedState extends AutoCloseable {
     <R> R query(Query<R> query);
 
     /** Runs a query without waiting for the disk. Throws {@link java.io.UncheckedIOException} if a row is not cached. */
-    default <R> R queryInMemory(Query<R> query) {
-        return query(query);
-    }
+    <R> R queryInMemory(Query<R> query);
 
     /**
      * Frees the disk space of deleted rows if that gains {@code minGainBytes}, and needs no more than {@code spareBytes}.
      * Only one thread may call it at a time.
      */
-    default void compact(long minGainBytes, long spareBytes) throws IOException {}
+    void compact(long minGainBytes, long spareBytes) throws IOException;
 
     /** Estimates what a checkpoint would write now. The result is only a lower bound if it exceeds the limit. */
-    default long flushBytes(long limitBytes) throws IOException {
-        return limitBytes;
-    }
+    long flushBytes(long limitBytes) throws IOException;
 
     /** Writes a consistent copy of the state to a directory that does not exist yet. The caller syncs it if needed. */
     void checkpoint(Path directory) throws IOException;

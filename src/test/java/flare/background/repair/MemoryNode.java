@@ -1,6 +1,7 @@
 package flare.background.repair;
 
 import flare.chunk.GaloisField;
+import flare.data.BasicDataNode;
 import flare.data.DataNode;
 import flare.data.DataNodeException;
 import flare.data.DataNodeException.Kind;
@@ -24,7 +25,7 @@ import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.util.ByteString;
 
 /** An in-memory data node that stores only the generation and the checksum of each copy. */
-public final class MemoryNode implements DataNode {
+public final class MemoryNode implements BasicDataNode {
 
     /** Callbacks that let the simulation act around a call. */
     @FunctionalInterface
@@ -130,7 +131,7 @@ public final class MemoryNode implements DataNode {
     @Override
     public CompletionStage<CopyReceipt> reconstruct(ChunkId shard, ReconstructRequest request) {
         if (refusesToReconstruct) {
-            return DataNode.super.reconstruct(shard, request);
+            return BasicDataNode.super.reconstruct(shard, request);
         }
         return answer("reconstruct", () -> {
             byte[] sum = new byte[Integer.BYTES];

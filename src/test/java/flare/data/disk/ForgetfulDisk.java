@@ -1,5 +1,6 @@
 package flare.data.disk;
 
+import flare.util.io.Inodes;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -11,6 +12,7 @@ import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -243,6 +245,31 @@ public final class ForgetfulDisk implements Disk {
                 }
             }
         };
+    }
+
+    @Override
+    public DiskFile createLarge(Path file) throws IOException {
+        return create(file);
+    }
+
+    @Override
+    public boolean hasFile(Path file) {
+        return exists(file);
+    }
+
+    @Override
+    public Optional<Inodes> inodes(Path directory) {
+        return Optional.empty();
+    }
+
+    @Override
+    public Closeable lockExisting(Path file) throws IOException {
+        return lock(file);
+    }
+
+    @Override
+    public Closeable lockForReading(Path file) throws IOException {
+        return lock(file);
     }
 
     private void change() throws IOException {

@@ -2,6 +2,7 @@ package flare.data.wire;
 
 import com.sun.management.OperatingSystemMXBean;
 import flare.chunk.BlockCrcs;
+import flare.data.BasicDataNode;
 import flare.data.DataNode;
 import flare.http.server.HttpServer;
 import flare.http.token.NodeToken;
@@ -141,7 +142,7 @@ public final class NodeHopBench {
     }
 
     /** A data node that discards writes and returns zeros for reads. */
-    private final class Sinkhole implements DataNode {
+    private final class Sinkhole implements BasicDataNode {
 
         private final UUID uuid = new UUID(4, 4);
         private final BlockCrcs crcs = FakeDataNode.crcs(ByteString.fromArrayUnsafe(new byte[CHUNK_BYTES]));

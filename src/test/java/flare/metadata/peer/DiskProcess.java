@@ -122,7 +122,7 @@ public final class DiskProcess implements AutoCloseable {
     }
 
     void startWithoutDisks() throws Exception {
-        metadata = Optional.of(RaftMetadata.start(system, options(), Clock.systemUTC(), failures::add));
+        metadata = Optional.of(OneDirectory.start(system, options(), Clock.systemUTC(), failures::add));
         initialize();
     }
 

@@ -5,6 +5,7 @@ import flare.metadata.codec.Envelope;
 import flare.metadata.codec.LogTime;
 import flare.metadata.codec.Outcome;
 import flare.metadata.state.ReplicatedState;
+import flare.metadata.state.SimpleState;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -17,7 +18,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /** A state on RocksDB whose disk a test can make fail, hang or lag. */
-final class FaultyState implements ReplicatedState {
+final class FaultyState implements SimpleState {
 
     private final ReplicatedState state;
     private final CountDownLatch released = new CountDownLatch(1);

@@ -13,7 +13,7 @@ import flare.metadata.codec.Envelope;
 import flare.metadata.codec.LogTime;
 import flare.metadata.codec.Outcome;
 import flare.metadata.codec.OutcomeCodec;
-import flare.metadata.state.ReplicatedState;
+import flare.metadata.state.SimpleState;
 import flare.model.BucketId;
 import flare.model.BucketName;
 import flare.model.Fault;
@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
  * A replicated state that appends the name of every CreateBucket to a list, so that a command that is applied twice is
  * visible. It is kept in memory and written to its directory only on close, so a crash loses it.
  */
-public final class LedgerState implements ReplicatedState {
+public final class LedgerState implements SimpleState {
 
     private record OperationId(long session, long sequence) {}
 

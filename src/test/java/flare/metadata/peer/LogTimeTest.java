@@ -119,7 +119,7 @@ class LogTimeTest {
                 .orElseThrow();
         String port = own.substring(own.lastIndexOf(':') + 1);
         try {
-            return RaftMetadata.start(
+            return OneDirectory.start(
                     system,
                     new RaftMetadata.Options(
                             flare.config.Settings.load("flare.cluster-secret = \"" + "0123456789abcdef".repeat(3)

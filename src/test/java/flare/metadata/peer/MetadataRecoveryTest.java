@@ -264,7 +264,7 @@ class MetadataRecoveryTest {
     }
 
     private static RaftMetadata start(String peer, Path directory) throws IOException {
-        return RaftMetadata.start(
+        return OneDirectory.start(
                 cluster.system,
                 new RaftMetadata.Options(
                         cluster.settings(peer),

@@ -61,7 +61,8 @@ class PeerDirectoriesTest {
             assertThat(new ProcessBuilder("mkfifo", pipe.toString()).start().waitFor())
                     .isZero();
             RaftMetadata.Options options = process.options();
-            var disks = Optional.of(new RaftMetadata.Disks(process.disks, Optional.empty(), Set.of(), step -> {}));
+            var disks = Optional.of(
+                    new RaftMetadata.Disks(process.disks, Optional.empty(), Set.of(), step -> {}, Optional.empty()));
             PeerDirectories.Examiner examiner = new PeerDirectories.Examiner();
             // The interrupt saves the wait for the time limit.
             Thread.currentThread().interrupt();

@@ -109,7 +109,7 @@ public final class RaftCluster implements AutoCloseable {
     }
 
     public RaftMetadata start(String peer) throws IOException {
-        RaftMetadata metadata = RaftMetadata.start(
+        RaftMetadata metadata = OneDirectory.start(
                 system,
                 new RaftMetadata.Options(
                         settings(peer), sessions(), directory(peer), bind, OptionalInt.empty(), RaftTransport.plain()),

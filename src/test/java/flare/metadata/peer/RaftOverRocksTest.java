@@ -187,7 +187,7 @@ class RaftOverRocksTest {
             starting.interrupt();
             return RocksState.open(state, new StoreMemory(1 << 20, 1 << 20));
         };
-        assertThatThrownBy(() -> RaftMetadata.start(
+        assertThatThrownBy(() -> OneDirectory.start(
                         system,
                         options(),
                         new RatisNode.Replicated(
@@ -276,7 +276,7 @@ class RaftOverRocksTest {
     }
 
     private RaftMetadata start() throws IOException {
-        RaftMetadata metadata = RaftMetadata.start(system, options(), clock, failure -> {
+        RaftMetadata metadata = OneDirectory.start(system, options(), clock, failure -> {
             throw new AssertionError(failure);
         });
         await().atMost(Duration.ofSeconds(30))

@@ -12,6 +12,7 @@ import flare.metadata.NewCluster;
 import flare.metadata.Query;
 import flare.metadata.codec.Envelope;
 import flare.metadata.group.RaftTransport;
+import flare.metadata.peer.OneDirectory;
 import flare.metadata.peer.RaftCluster;
 import flare.metadata.peer.RaftMetadata;
 import flare.metadata.state.ReplicatedState;
@@ -294,7 +295,7 @@ class DamagedStateTest {
     }
 
     private RaftMetadata start(String settings) throws IOException {
-        RaftMetadata metadata = RaftMetadata.start(
+        RaftMetadata metadata = OneDirectory.start(
                 system,
                 new RaftMetadata.Options(
                         flare.config.Settings.load("flare.raft.port = 0\n" + settings)

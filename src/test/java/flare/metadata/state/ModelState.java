@@ -20,7 +20,7 @@ import java.util.List;
 import java.util.OptionalLong;
 
 /** A simple in-memory state machine. It is the reference for {@link RocksState} and the core of the metadata fake. */
-public final class ModelState implements ReplicatedState {
+public final class ModelState implements SimpleState {
 
     final ModelEntry entry = new ModelEntry();
     final ModelWorkers workers = new ModelWorkers(entry);

@@ -12,7 +12,6 @@ import flare.model.Fault;
 import flare.model.encryption.WrappedKey;
 import flare.object.CustomerKey;
 import flare.object.Encryption;
-import flare.object.EncryptionKeys;
 import flare.object.EncryptionSource;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -49,7 +48,7 @@ class KeyRingTest {
                         Optional.of(directory.resolve(name + ".location")),
                         List.of(),
                         Optional.empty(),
-                        new EncryptionKeys.Peers() {
+                        new FakeKeyPeers() {
                             @Override
                             public CompletionStage<Optional<byte[]>> fetch(String fingerprint) {
                                 return CompletableFuture.completedStage(reachable.stream()

@@ -247,7 +247,7 @@ class KeySharesTest {
                 Clock.systemUTC());
     }
 
-    private final class Machine implements EncryptionKeys.Peers {
+    private final class Machine implements FakeKeyPeers {
 
         final ManualDisks disks;
         Path dataDir;

@@ -10,7 +10,6 @@ import flare.metadata.Metadata;
 import flare.model.Fault;
 import flare.model.encryption.MasterKey;
 import flare.object.Encryption;
-import flare.object.EncryptionKeys;
 import flare.object.EncryptionKeys.State;
 import flare.object.EncryptionSource;
 import flare.testing.ManualDisks;
@@ -284,8 +283,7 @@ class KeysOnDisksTest {
     private KeyRing start(Path keyFile, Optional<Path> marker, Optional<DiskSet> set) {
         return new KeyRing(
                 metadata,
-                new EncryptionSource(
-                        keyFile, marker, List.of(), set, EncryptionKeys.Peers.NONE, Optional.empty(), false),
+                new EncryptionSource(keyFile, marker, List.of(), set, FakeKeyPeers.NONE, Optional.empty(), false),
                 Clock.systemUTC());
     }
 

@@ -15,7 +15,6 @@ import flare.model.encryption.KmsKey;
 import flare.model.encryption.MasterKey;
 import flare.model.encryption.NamedKey;
 import flare.object.Encryption;
-import flare.object.EncryptionKeys;
 import flare.object.EncryptionSource;
 import flare.object.StaticKeys;
 import flare.object.crypto.KeyFile;
@@ -53,7 +52,7 @@ class StaticKeyTest {
                         Optional.empty(),
                         List.of(),
                         Optional.empty(),
-                        EncryptionKeys.Peers.NONE,
+                        FakeKeyPeers.NONE,
                         Optional.of(staticKeys).filter(text -> !text.isEmpty()).map(StaticKeys::parse),
                         false),
                 Clock.systemUTC());

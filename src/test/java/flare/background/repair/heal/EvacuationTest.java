@@ -138,8 +138,8 @@ class EvacuationTest {
 
     /** Returns the placement actor's decisions, computed in the calling thread. */
     private Placement overZones() {
-        BehaviorTestKit<PlacementActor.Command> actor = BehaviorTestKit.create(
-                PlacementActor.create(Strategy.ROUND_ROBIN, new SlowNodeTracker("writes", () -> world.nowNanos)));
+        BehaviorTestKit<PlacementActor.Command> actor = BehaviorTestKit.create(PlacementActor.create(
+                Strategy.ROUND_ROBIN, new SlowNodeTracker("writes", () -> world.nowNanos, NodeId::toString)));
         List<Candidate> candidates = world.blockingMetadata.read(new Query.ListNodes()).stream()
                 .map(Query.NodeUsage::node)
                 .map(node -> new Candidate(node.id(), node.zone(), 1, node.state() == NodeState.ACTIVE))
