@@ -182,11 +182,7 @@ final class KnownNodes {
     }
 
     private static Probe probe(DataNode.NodeHealth health) {
-        Probe.Disk disk = switch (health.disk()) {
-            case OK -> Probe.Disk.OK;
-            case FULL -> Probe.Disk.FULL;
-            case FAILED -> Probe.Disk.FAILED;
-        };
+
         DiskSpace space = new DiskSpace(
                 health.freeBytes(),
                 health.totalBytes(),
@@ -195,7 +191,7 @@ final class KnownNodes {
                 health.volume(),
                 health.slot().directory(),
                 health.slot().replaces());
-        return new Probe(health.uuid(), health.incarnation(), space, disk);
+        return new Probe(health.uuid(), health.incarnation(), space, health.disk());
     }
 
     private static String lags(NodeId node, SlowNodeTracker... trackers) {

@@ -7,9 +7,9 @@ import flare.background.repair.World;
 import flare.background.repair.recode.RecodeConditions;
 import flare.background.repair.recode.RecodeWorker;
 import flare.background.worker.BlockingMetadata;
+import flare.data.DataNode.DiskState;
 import flare.data.health.DiskSpace;
 import flare.data.health.NodeView;
-import flare.data.health.Probe;
 import flare.metadata.Command;
 import flare.metadata.Commands;
 import flare.metadata.Query;
@@ -117,7 +117,7 @@ abstract class RecodeFixture {
                         usage.node(),
                         unhealthy.contains(usage.node().id()) ? NodeView.Health.UNHEALTHY : NodeView.Health.HEALTHY,
                         true,
-                        Probe.Disk.OK,
+                        DiskState.OK,
                         flare.unusable.contains(usage.node().id()) ? "down" : "",
                         space))
                 .toList();

@@ -1,12 +1,13 @@
 package flare.data.health;
 
 import flare.config.HealthSettings;
+import flare.data.DataNode.DiskState;
 import flare.data.health.NodeView.Health;
 import flare.model.FlareException;
 import flare.model.NodeInfo;
 import flare.model.text.Durations;
+import flare.util.Futures;
 import java.time.Duration;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
@@ -47,9 +48,9 @@ final class HealthActor extends AbstractBehavior<HealthActor.Command> {
      *     after repeated failed probes, and if a different node responds.
      * @param disk the last reported disk state
      */
-    record Finding(Health health, boolean responding, Probe.Disk disk, String reason, DiskSpace space) {
+    record Finding(Health health, boolean responding, DiskState disk, String reason, DiskSpace space) {
         static final Finding NONE =
-                new Finding(Health.UNKNOWN, false, Probe.Disk.OK, "not probed yet", DiskSpace.UNKNOWN);
+                new Finding(Health.UNKNOWN, false, DiskState.OK, "not probed yet", DiskSpace.UNKNOWN);
     }
 
     private static final Logger LOG = LoggerFactory.getLogger(HealthActor.class);
@@ -107,16 +108,9 @@ final class HealthActor extends AbstractBehavior<HealthActor.Command> {
         waiting = true;
         long current = ++round;
         timers.startSingleTimer("timeout", new TimedOut(current), settings.timeout());
-        getContext().pipeToSelf(sendProbe(), (probe, failure) -> new ProbeCompleted(current, probe, failure));
+        CompletionStage<Probe> response = Futures.attempt(() -> prober.probe(node));
+        getContext().pipeToSelf(response, (probe, failure) -> new ProbeCompleted(current, probe, failure));
         return this;
-    }
-
-    private CompletionStage<Probe> sendProbe() {
-        try {
-            return prober.probe(node);
-        } catch (RuntimeException e) {
-            return CompletableFuture.failedStage(e);
-        }
     }
 
     private Behavior<Command> onProbeCompleted(ProbeCompleted completed) {
@@ -182,7 +176,7 @@ final class HealthActor extends AbstractBehavior<HealthActor.Command> {
                     true,
                     "the disk was restored from an older copy: its start count (incarnation) is " + probe.incarnation()
                             + ", but " + node.incarnation() + " was already recorded");
-        } else if (probe.disk() == Probe.Disk.FAILED) {
+        } else if (probe.disk() == DiskState.FAILED) {
             markUnhealthy(probe, true, "disk failed");
         } else {
             succeeded(probe);
@@ -199,7 +193,7 @@ final class HealthActor extends AbstractBehavior<HealthActor.Command> {
         consecutiveFailures = 0;
         consecutiveSuccesses++;
         boolean healthy = finding.health() != Health.UNHEALTHY || consecutiveSuccesses >= settings.successes();
-        String reason = !healthy ? finding.reason() : probe.disk() == Probe.Disk.FULL ? "full" : "";
+        String reason = !healthy ? finding.reason() : probe.disk() == DiskState.FULL ? "full" : "";
         report(new Finding(healthy ? Health.HEALTHY : Health.UNHEALTHY, true, probe.disk(), reason, probe.space()));
     }
 

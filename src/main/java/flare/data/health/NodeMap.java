@@ -1,5 +1,6 @@
 package flare.data.health;
 
+import flare.data.DataNode.DiskState;
 import flare.model.NodeId;
 import flare.model.NodeState;
 import java.time.Instant;
@@ -22,10 +23,6 @@ public final class NodeMap {
     private final Map<NodeId, Instant> failures = new ConcurrentHashMap<>();
     private final Runnable onChange;
 
-    public NodeMap() {
-        this(() -> {});
-    }
-
     /** @param onChange runs after the nodes have changed in any respect other than their disk usage */
     public NodeMap(Runnable onChange) {
         this.onChange = onChange;
@@ -40,15 +37,11 @@ public final class NodeMap {
         return views.stream().filter(view -> view.node().id().equals(node)).findFirst();
     }
 
-    public int usableNodes() {
-        return (int) views.stream().filter(NodeView::usable).count();
-    }
-
     /** Returns the number of nodes that are ACTIVE, respond to probes and report a full disk. */
     public int fullNodes() {
         return (int) views.stream()
                 .filter(view -> view.node().state() == NodeState.ACTIVE)
-                .filter(view -> view.responding() && view.disk() == Probe.Disk.FULL)
+                .filter(view -> view.responding() && view.disk() == DiskState.FULL)
                 .count();
     }
 

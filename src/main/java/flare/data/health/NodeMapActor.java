@@ -1,6 +1,7 @@
 package flare.data.health;
 
 import flare.config.HealthSettings;
+import flare.data.DataNode.DiskState;
 import flare.model.NodeId;
 import flare.model.NodeInfo;
 import flare.model.NodeState;
@@ -207,7 +208,7 @@ public final class NodeMapActor extends AbstractBehavior<NodeMapActor.Command> {
     }
 
     private static String draining(NodeInfo node, HealthActor.Finding finding) {
-        if (finding.responding() && finding.disk() == Probe.Disk.FAILED) {
+        if (finding.responding() && finding.disk() == DiskState.FAILED) {
             return finding.reason() + "; its copies are being rebuilt on other nodes; "
                     + NodeView.failedDiskInstructions(node.id());
         }

@@ -1,5 +1,6 @@
 package flare.data.health;
 
+import flare.data.DataNode.DiskState;
 import flare.model.Machine;
 import flare.model.NodeId;
 import flare.model.NodeInfo;
@@ -16,7 +17,7 @@ import java.util.List;
  * @param space the last reported disk space
  */
 public record NodeView(
-        NodeInfo node, Health health, boolean responding, Probe.Disk disk, String reason, DiskSpace space) {
+        NodeInfo node, Health health, boolean responding, DiskState disk, String reason, DiskSpace space) {
 
     public enum Health {
         /** The node has not responded to a probe yet. */
@@ -27,10 +28,7 @@ public record NodeView(
 
     /** Returns true if the node can accept new copies: it is healthy, ACTIVE and not full. */
     public boolean usable() {
-        return health == Health.HEALTHY
-                && node.state() == NodeState.ACTIVE
-                && disk == Probe.Disk.OK
-                && reason.isEmpty();
+        return health == Health.HEALTHY && node.state() == NodeState.ACTIVE && disk == DiskState.OK && reason.isEmpty();
     }
 
     /** Returns true if the node is not a listed disk, but shares the file system of one, as a grown store's first nodes do. */
@@ -57,7 +55,7 @@ public record NodeView(
 
     /** Returns true if the node responds and reports a failed disk. Its copies may still be readable. */
     public boolean diskFailed() {
-        return responding && disk == Probe.Disk.FAILED;
+        return responding && disk == DiskState.FAILED;
     }
 
     /**
@@ -80,7 +78,7 @@ public record NodeView(
     }
 
     Candidate candidate() {
-        boolean stopping = node.state() == NodeState.ACTIVE && disk == Probe.Disk.OK && reason.equals(Prober.STOPPING);
+        boolean stopping = node.state() == NodeState.ACTIVE && disk == DiskState.OK && reason.equals(Prober.STOPPING);
         return new Candidate(node.id(), node.zone(), space.disk(), node.weight(), usable(), stopping);
     }
 }

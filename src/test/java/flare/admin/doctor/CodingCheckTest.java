@@ -2,9 +2,9 @@ package flare.admin.doctor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import flare.data.DataNode.DiskState;
 import flare.data.health.DiskSpace;
 import flare.data.health.NodeView;
-import flare.data.health.Probe;
 import flare.metadata.Query.StripeCounts;
 import flare.model.NodeId;
 import flare.model.NodeInfo;
@@ -69,7 +69,7 @@ class CodingCheckTest {
                                 NodeState.ACTIVE),
                         NodeView.Health.HEALTHY,
                         true,
-                        Probe.Disk.OK,
+                        DiskState.OK,
                         "",
                         new DiskSpace(50, 100, 5, 0, "")))
                 .toList();

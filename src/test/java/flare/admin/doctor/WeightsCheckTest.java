@@ -2,9 +2,9 @@ package flare.admin.doctor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import flare.data.DataNode.DiskState;
 import flare.data.health.DiskSpace;
 import flare.data.health.NodeView;
-import flare.data.health.Probe;
 import flare.model.NodeId;
 import flare.model.NodeInfo;
 import flare.model.NodeState;
@@ -33,7 +33,7 @@ class WeightsCheckTest {
                 1,
                 NodeState.ACTIVE);
         DiskSpace room = new DiskSpace(1, terabytes * TERABYTE, 0, 0, volume);
-        nodes.add(new NodeView(info, NodeView.Health.HEALTHY, true, Probe.Disk.OK, "", room));
+        nodes.add(new NodeView(info, NodeView.Health.HEALTHY, true, DiskState.OK, "", room));
     }
 
     private List<Finding> look() {

@@ -12,9 +12,11 @@ import flare.background.worker.Worker;
 import flare.config.HealthSettings;
 import flare.config.PlacementSettings.Strategy;
 import flare.config.Settings;
+import flare.data.DataNode.DiskState;
 import flare.data.health.DiskSpace;
 import flare.data.health.NodeMap;
 import flare.data.health.NodeMapActor;
+import flare.data.health.NodeView;
 import flare.data.health.Probe;
 import flare.metadata.Command;
 import flare.metadata.Query;
@@ -91,7 +93,8 @@ final class SizedCluster {
         }
         submit(new Command.SetCoding(
                 new CodingPolicy(Optional.of(CODING), false, FailureDomain.ZONE), OptionalLong.empty()));
-        placementActor = kit.spawn(PlacementActor.create(Strategy.ROUND_ROBIN, new SlowNodeTracker("writes", () -> 0)));
+        placementActor = kit.spawn(
+                PlacementActor.create(Strategy.ROUND_ROBIN, new SlowNodeTracker("writes", () -> 0, NodeId::toString)));
         placement = new ActorPlacement(placementActor, kit.system());
         updateCandidates();
     }
@@ -146,7 +149,7 @@ final class SizedCluster {
     }
 
     private void probe() {
-        NodeMap map = new NodeMap();
+        NodeMap map = new NodeMap(() -> {});
         long probed = nodeCalls.get() + (long) REPETITIONS * world.nodes.size();
         ActorRef<NodeMapActor.Command> actor = kit.spawn(NodeMapActor.create(
                 map,
@@ -159,13 +162,13 @@ final class SizedCluster {
             await().atMost(Duration.ofMinutes(2)).pollInSameThread().until(() -> nodeCalls.get() >= probed);
             kit.stop(actor, Duration.ofMinutes(1));
         });
-        assertThat(map.usableNodes()).isEqualTo(world.nodes.size());
+        assertThat(map.nodes()).filteredOn(NodeView::usable).hasSize(world.nodes.size());
     }
 
     private CompletionStage<Probe> respondToProbe(NodeInfo node) {
         nodeCalls.incrementAndGet();
         return CompletableFuture.completedStage(
-                new Probe(node.uuid(), node.incarnation(), new DiskSpace(50, 100, 5, 0, ""), Probe.Disk.OK));
+                new Probe(node.uuid(), node.incarnation(), new DiskSpace(50, 100, 5, 0, ""), DiskState.OK));
     }
 
     private void scan() {
@@ -176,7 +179,7 @@ final class SizedCluster {
         Worker scrub = new Scrub(
                         world.metadata,
                         world.dataNodes(),
-                        new NodeMap(),
+                        new NodeMap(() -> {}),
                         DEFAULTS.scrub(),
                         DEFAULTS.repair(),
                         new SimpleMeterRegistry())

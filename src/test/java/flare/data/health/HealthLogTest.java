@@ -2,6 +2,7 @@ package flare.data.health;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import flare.data.DataNode.DiskState;
 import flare.model.NodeId;
 import flare.model.NodeInfo;
 import flare.model.NodeState;
@@ -64,7 +65,7 @@ class HealthLogTest {
                         NodeState.ACTIVE),
                 problem.isEmpty() ? NodeView.Health.HEALTHY : NodeView.Health.UNHEALTHY,
                 !problem.equals("no response"),
-                Probe.Disk.OK,
+                DiskState.OK,
                 problem,
                 new DiskSpace(0, 0, 0, 0, "", "/mnt/d" + id, List.of()));
     }

@@ -3,6 +3,7 @@ package flare.data.health;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import flare.config.HealthSettings;
+import flare.data.DataNode.DiskState;
 import flare.data.health.NodeView.Health;
 import flare.model.NodeId;
 import flare.model.NodeInfo;
@@ -63,11 +64,11 @@ class NodeMapActorTest {
         assertThat(candidates()).containsExactly(candidate(ONE, false));
         // Wait for the probe, or its timer could start after the clock has been advanced.
         Awaitility.await().until(() -> !asked.isEmpty());
-        answer(ONE, Probe.Disk.OK);
+        answer(ONE, DiskState.OK);
         time.timePasses(SETTINGS.timeout());
         tick();
         assertThat(candidates()).containsExactly(candidate(ONE, true));
-        assertThat(map.usableNodes()).isEqualTo(1);
+        assertThat(usableNodes()).isEqualTo(1);
         assertThat(map.find(ONE.id()).orElseThrow().space().freeBytes()).isEqualTo(70);
     }
 
@@ -103,7 +104,7 @@ class NodeMapActorTest {
         tick();
         assertThat(changes).hasValue(before);
 
-        answer(ONE, Probe.Disk.FAILED);
+        answer(ONE, DiskState.FAILED);
         tick();
         Awaitility.await().until(() -> changes.get() == before + 1);
     }
@@ -114,15 +115,15 @@ class NodeMapActorTest {
         fail(ONE);
         tick();
         tick();
-        assertThat(map.usableNodes()).isEqualTo(1);
+        assertThat(usableNodes()).isEqualTo(1);
         tick();
         awaitHealth(ONE, Health.UNHEALTHY);
         assertThat(candidates()).containsExactly(candidate(ONE, false));
         assertThat(map.find(ONE.id()).orElseThrow().reason()).contains("refused by test");
         assertThat(map.find(ONE.id()).orElseThrow().responding()).isFalse();
-        answer(ONE, Probe.Disk.OK);
+        answer(ONE, DiskState.OK);
         tick();
-        assertThat(map.usableNodes()).isZero();
+        assertThat(usableNodes()).isZero();
         tick();
         awaitHealth(ONE, Health.HEALTHY);
         assertThat(candidates()).containsExactly(candidate(ONE, true));
@@ -135,11 +136,11 @@ class NodeMapActorTest {
             fail(ONE);
             tick();
             tick();
-            answer(ONE, Probe.Disk.OK);
+            answer(ONE, DiskState.OK);
             tick();
         }
         placement.expectNoMessage();
-        assertThat(map.usableNodes()).isEqualTo(1);
+        assertThat(usableNodes()).isEqualTo(1);
     }
 
     @Test
@@ -154,14 +155,14 @@ class NodeMapActorTest {
         awaitHealth(ONE, Health.UNHEALTHY);
         assertThat(map.find(ONE.id()).orElseThrow().reason()).contains("within 4 s");
         candidates();
-        late.complete(good(ONE, Probe.Disk.OK));
+        late.complete(good(ONE, DiskState.OK));
         placement.expectNoMessage();
     }
 
     @Test
     void aFullNodeStaysHealthyButGetsNoCopies() {
         healthy(ONE);
-        answer(ONE, Probe.Disk.FULL);
+        answer(ONE, DiskState.FULL);
         tick();
         assertThat(candidates()).containsExactly(candidate(ONE, false));
         NodeView view = map.find(ONE.id()).orElseThrow();
@@ -172,7 +173,7 @@ class NodeMapActorTest {
     @Test
     void aFailedDiskMakesTheNodeUnhealthyImmediately() {
         healthy(ONE);
-        answer(ONE, Probe.Disk.FAILED);
+        answer(ONE, DiskState.FAILED);
         tick();
         assertThat(candidates()).containsExactly(candidate(ONE, false));
         NodeView view = map.find(ONE.id()).orElseThrow();
@@ -198,7 +199,7 @@ class NodeMapActorTest {
     void aWrongIdentityMakesTheNodeUnhealthyImmediatelyAndIsReported() {
         healthy(ONE);
         UUID stranger = new UUID(9, 9);
-        answers.put(ONE.id(), () -> CompletableFuture.completedStage(new Probe(stranger, 5, ROOM, Probe.Disk.OK)));
+        answers.put(ONE.id(), () -> CompletableFuture.completedStage(new Probe(stranger, 5, ROOM, DiskState.OK)));
         tick();
         assertThat(candidates()).containsExactly(candidate(ONE, false));
         NodeView view = map.find(ONE.id()).orElseThrow();
@@ -211,7 +212,7 @@ class NodeMapActorTest {
     @Test
     void anIncarnationBelowTheRecordedOneIsARestoredDisk() {
         healthy(ONE);
-        answers.put(ONE.id(), () -> CompletableFuture.completedStage(new Probe(ONE.uuid(), 4, ROOM, Probe.Disk.OK)));
+        answers.put(ONE.id(), () -> CompletableFuture.completedStage(new Probe(ONE.uuid(), 4, ROOM, DiskState.OK)));
         tick();
         assertThat(candidates()).containsExactly(candidate(ONE, false));
         assertThat(map.find(ONE.id()).orElseThrow().reason())
@@ -232,11 +233,11 @@ class NodeMapActorTest {
         }
         awaitHealth(ONE, Health.UNHEALTHY);
         assertThat(map.find(ONE.id()).orElseThrow().reason()).contains("lost: ", "refused by test");
-        answer(ONE, Probe.Disk.OK);
+        answer(ONE, DiskState.OK);
         tick();
         tick();
         awaitHealth(ONE, Health.HEALTHY);
-        assertThat(map.usableNodes()).isZero();
+        assertThat(usableNodes()).isZero();
         placement.expectNoMessage();
         list(with(ONE, NodeState.REMOVED));
         Awaitility.await().until(() -> map.find(ONE.id()).orElseThrow().reason().equals("removed"));
@@ -279,7 +280,7 @@ class NodeMapActorTest {
             tick();
         }
         awaitHealth(ONE, Health.UNHEALTHY);
-        answer(ONE, Probe.Disk.OK);
+        answer(ONE, DiskState.OK);
         tick();
         tick();
         awaitHealth(ONE, Health.HEALTHY);
@@ -287,11 +288,11 @@ class NodeMapActorTest {
 
     @Test
     void aFailingNodeDoesNotAffectTheOthers() {
-        answer(ONE, Probe.Disk.OK);
-        answer(TWO, Probe.Disk.OK);
+        answer(ONE, DiskState.OK);
+        answer(TWO, DiskState.OK);
         list(ONE, TWO);
         tick();
-        Awaitility.await().until(() -> map.usableNodes() == 2);
+        Awaitility.await().until(() -> usableNodes() == 2);
         fail(TWO);
         for (int i = 0; i < 3; i++) {
             tick();
@@ -306,10 +307,10 @@ class NodeMapActorTest {
     }
 
     private void healthy(NodeInfo node) {
-        answer(node, Probe.Disk.OK);
+        answer(node, DiskState.OK);
         list(node);
         tick();
-        Awaitility.await().until(() -> map.usableNodes() == 1);
+        Awaitility.await().until(() -> usableNodes() == 1);
         placement.fishForMessage(
                 Duration.ofSeconds(3),
                 command -> command.equals(new PlacementActor.CandidatesChanged(List.of(candidate(node, true))))
@@ -333,7 +334,7 @@ class NodeMapActorTest {
         settle();
     }
 
-    private void answer(NodeInfo node, Probe.Disk disk) {
+    private void answer(NodeInfo node, DiskState disk) {
         answers.put(node.id(), () -> CompletableFuture.completedStage(good(node, disk)));
     }
 
@@ -351,8 +352,12 @@ class NodeMapActorTest {
                 .candidates();
     }
 
-    private static Probe good(NodeInfo node, Probe.Disk disk) {
+    private static Probe good(NodeInfo node, DiskState disk) {
         return new Probe(node.uuid(), node.incarnation(), ROOM, disk);
+    }
+
+    private long usableNodes() {
+        return map.nodes().stream().filter(NodeView::usable).count();
     }
 
     private static Candidate candidate(NodeInfo node, boolean usable) {

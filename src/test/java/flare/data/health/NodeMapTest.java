@@ -2,6 +2,7 @@ package flare.data.health;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import flare.data.DataNode.DiskState;
 import flare.model.NodeId;
 import flare.model.NodeInfo;
 import flare.model.NodeState;
@@ -14,19 +15,19 @@ class NodeMapTest {
 
     @Test
     void countsOnlyFullNodesThatMoreSpaceWouldMakeUsable() {
-        NodeMap map = new NodeMap();
+        NodeMap map = new NodeMap(() -> {});
 
         map.publish(List.of(
-                view(1, NodeState.ACTIVE, true, Probe.Disk.FULL),
-                view(2, NodeState.ACTIVE, true, Probe.Disk.OK),
-                view(3, NodeState.ACTIVE, true, Probe.Disk.FAILED),
-                view(4, NodeState.ACTIVE, false, Probe.Disk.FULL),
-                view(5, NodeState.DRAINING, true, Probe.Disk.FULL)));
+                view(1, NodeState.ACTIVE, true, DiskState.FULL),
+                view(2, NodeState.ACTIVE, true, DiskState.OK),
+                view(3, NodeState.ACTIVE, true, DiskState.FAILED),
+                view(4, NodeState.ACTIVE, false, DiskState.FULL),
+                view(5, NodeState.DRAINING, true, DiskState.FULL)));
 
         assertThat(map.fullNodes()).isEqualTo(1);
     }
 
-    private static NodeView view(int id, NodeState state, boolean responding, Probe.Disk disk) {
+    private static NodeView view(int id, NodeState state, boolean responding, DiskState disk) {
         NodeInfo node = new NodeInfo(new NodeId(id), new UUID(1, id), URI.create("http://node" + id), "", 1, 1, state);
         NodeView.Health health = responding ? NodeView.Health.HEALTHY : NodeView.Health.UNHEALTHY;
         return new NodeView(node, health, responding, disk, "", DiskSpace.UNKNOWN);

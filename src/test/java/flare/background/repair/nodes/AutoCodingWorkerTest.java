@@ -3,9 +3,9 @@ package flare.background.repair.nodes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import flare.background.repair.World;
+import flare.data.DataNode.DiskState;
 import flare.data.health.DiskSpace;
 import flare.data.health.NodeView;
-import flare.data.health.Probe;
 import flare.metadata.ClusterSettings;
 import flare.metadata.Command;
 import flare.metadata.Query;
@@ -154,7 +154,7 @@ class AutoCodingWorkerTest {
                 DiskSpace space = new DiskSpace(free, 1L << 30, 0, 0, "");
                 views.put(
                         usage.node().id(),
-                        new NodeView(usage.node(), NodeView.Health.HEALTHY, true, Probe.Disk.OK, "", space));
+                        new NodeView(usage.node(), NodeView.Health.HEALTHY, true, DiskState.OK, "", space));
             }
             auto.step();
             assertThat(auto.stats().done()).isEqualTo(free == 0 ? 0 : 1);
@@ -233,6 +233,6 @@ class AutoCodingWorkerTest {
         NodeId id = world.blockingMetadata.submit(new Command.AddNode(uuid, url, zone, 1));
         NodeInfo node = new NodeInfo(id, uuid, url, zone, 1, 0, NodeState.ACTIVE);
         DiskSpace space = new DiskSpace(0, terabytes * 1_000_000_000_000L, 0, 0, volume);
-        views.put(id, new NodeView(node, NodeView.Health.HEALTHY, true, Probe.Disk.OK, "", space));
+        views.put(id, new NodeView(node, NodeView.Health.HEALTHY, true, DiskState.OK, "", space));
     }
 }

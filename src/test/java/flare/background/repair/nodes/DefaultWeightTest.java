@@ -8,7 +8,6 @@ import flare.data.DataNode.DiskState;
 import flare.data.DataNode.NodeHealth;
 import flare.data.health.DiskSpace;
 import flare.data.health.NodeView;
-import flare.data.health.Probe;
 import flare.metadata.Command;
 import flare.metadata.Query;
 import flare.metadata.StoreFlag;
@@ -160,7 +159,7 @@ class DefaultWeightTest {
                             node,
                             up ? NodeView.Health.HEALTHY : NodeView.Health.UNHEALTHY,
                             up,
-                            Probe.Disk.OK,
+                            DiskState.OK,
                             "",
                             space);
                 })

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import flare.background.repair.World;
+import flare.data.DataNode.DiskState;
 import flare.data.health.DiskSpace;
 import flare.data.health.NodeView;
-import flare.data.health.Probe;
 import flare.metadata.Command;
 import flare.metadata.Query;
 import flare.metadata.WorkerCursor;
@@ -248,7 +248,7 @@ class DiskReplacementsTest {
     private void show(int id, boolean responding, List<UUID> replaces) {
         NodeView.Health health = responding ? NodeView.Health.HEALTHY : NodeView.Health.UNHEALTHY;
         DiskSpace space = new DiskSpace(1, 1, 0, 0, "", "/disk", replaces);
-        views.put(new NodeId(id), new NodeView(node(id), health, responding, Probe.Disk.OK, "", space));
+        views.put(new NodeId(id), new NodeView(node(id), health, responding, DiskState.OK, "", space));
     }
 
     private NodeState state(int id) {
