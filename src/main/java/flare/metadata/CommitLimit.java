@@ -3,10 +3,10 @@ package flare.metadata;
 import flare.model.Fault;
 import flare.model.FlareException;
 import flare.model.text.Durations;
+import flare.util.Futures;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /** A deadline for one client request, shared by all the metadata commands that the request submits. */
@@ -52,21 +52,19 @@ public final class CommitLimit {
         if (outcome.isDone()) {
             return outcome;
         }
-        return outcome.copy()
-                .orTimeout(remaining().toMillis(), TimeUnit.MILLISECONDS)
-                .exceptionally(failure -> {
-                    Throwable cause = FlareException.unwrap(failure);
-                    if (cause instanceof TimeoutException) {
-                        throw new FlareException(
-                                Fault.UNAVAILABLE,
-                                "The metadata log did not respond within " + Durations.format(limit)
-                                        + ", so the outcome is unknown",
-                                failure);
-                    }
-                    throw cause instanceof FlareException known
-                            ? known
-                            : new FlareException(Fault.INTERNAL, cause.toString(), cause);
-                });
+        return Futures.withTimeout(outcome, remaining()).exceptionally(failure -> {
+            Throwable cause = FlareException.unwrap(failure);
+            if (cause instanceof TimeoutException) {
+                throw new FlareException(
+                        Fault.UNAVAILABLE,
+                        "The metadata log did not respond within " + Durations.format(limit)
+                                + ", so the outcome is unknown",
+                        failure);
+            }
+            throw cause instanceof FlareException known
+                    ? known
+                    : new FlareException(Fault.INTERNAL, cause.toString(), cause);
+        });
     }
 
     private Duration remaining() {

@@ -78,10 +78,11 @@ final class DeclaredStartup {
         long deadlineNanos = System.nanoTime() + WAIT_LIMIT.toNanos();
         // A new cluster raises its feature level in the background, as soon as all of its founders are running.
         if (expectsEarlyClients() && isNewStore && isFounder) {
-            shutdown.runInterruptibly(() -> retry(applier::supportsAllFeatures, POLL_PAUSE, deadlineNanos));
+            shutdown.runInterruptibly(() -> Await.until(applier::supportsAllFeatures, POLL_PAUSE, deadlineNanos));
         }
         keeper = configured.map(declaration -> new DeclarationKeeper(declaration, applier));
-        keeper.ifPresent(present -> shutdown.runInterruptibly(() -> retry(present::apply, RETRY_PAUSE, deadlineNanos)));
+        keeper.ifPresent(
+                present -> shutdown.runInterruptibly(() -> Await.until(present::apply, RETRY_PAUSE, deadlineNanos)));
         // An empty declaration withdraws what FLARE_BUCKETS has granted before. That need not delay the start.
         Optional<DeclarationKeeper> polled = isNewStore
                 ? keeper
@@ -106,17 +107,7 @@ final class DeclaredStartup {
             return Await.orElse(
                     "Checking readiness", status.notReadyReasons().thenApply(List::isEmpty), WAIT_LIMIT, false);
         };
-        retry(isWritable, POLL_PAUSE, System.nanoTime() + WRITABLE_LIMIT.toNanos());
-    }
-
-    private static boolean retry(BooleanSupplier attempt, Duration pause, long deadlineNanos) {
-        while (!attempt.getAsBoolean()) {
-            if (System.nanoTime() - deadlineNanos > 0) {
-                return false;
-            }
-            Await.pause(pause);
-        }
-        return true;
+        Await.until(isWritable, POLL_PAUSE, System.nanoTime() + WRITABLE_LIMIT.toNanos());
     }
 
     private static void poll(DeclarationKeeper keeper) {

@@ -21,13 +21,13 @@ import flare.sync.events.record.EventRecords;
 import flare.sync.events.send.Senders;
 import flare.telemetry.Metrics;
 import flare.telemetry.audit.AuditLog;
+import flare.util.Futures;
 import java.net.URI;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
 import java.util.function.LongFunction;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -106,8 +106,7 @@ final class RepairFactory {
 
     /** Uses the same timeout as a call over HTTP, because the disk may hang. */
     private CompletionStage<DataNode.NodeHealth> readHealth(DataNode node) {
-        Duration limit = settings.data().stallTimeout();
-        return node.health().toCompletableFuture().copy().orTimeout(limit.toMillis(), TimeUnit.MILLISECONDS);
+        return Futures.withTimeout(node.health(), settings.data().stallTimeout());
     }
 
     private List<Worker> createOtherWorkers(long term) {

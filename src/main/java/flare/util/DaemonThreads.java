@@ -1,5 +1,6 @@
 package flare.util;
 
+import java.time.Duration;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -41,6 +42,12 @@ public final class DaemonThreads {
     /** Returns a new scheduler with one thread. */
     public static ScheduledExecutorService scheduler(String name) {
         return Executors.newSingleThreadScheduledExecutor(named(name));
+    }
+
+    /** Runs the task with a pause between runs, until the timer is shut down or the task throws. */
+    public static void repeat(ScheduledExecutorService timer, Duration firstDelay, Duration pause, Runnable task) {
+        var unused = timer.scheduleWithFixedDelay(
+                task, firstDelay.toNanos(), Math.max(1, pause.toNanos()), TimeUnit.NANOSECONDS);
     }
 
     /**

@@ -1,6 +1,7 @@
 package flare.data.pack;
 
 import flare.model.ChunkId;
+import flare.util.Futures;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -29,8 +30,9 @@ public final class ChunkLocks {
         synchronized (last) {
             previous = last.put(chunk, released);
         }
-        CompletionStage<T> result =
-                previous == null ? runSafely(work) : previous.thenComposeAsync(ignored -> runSafely(work), threads);
+        CompletionStage<T> result = previous == null
+                ? Futures.attempt(work)
+                : previous.thenComposeAsync(ignored -> Futures.attempt(work), threads);
         return result.whenComplete((done, failure) -> release(chunk, released));
     }
 
@@ -50,13 +52,5 @@ public final class ChunkLocks {
             last.remove(chunk, released);
         }
         released.complete(null);
-    }
-
-    private static <T> CompletionStage<T> runSafely(Supplier<CompletionStage<T>> work) {
-        try {
-            return work.get();
-        } catch (RuntimeException e) {
-            return CompletableFuture.failedStage(e);
-        }
     }
 }

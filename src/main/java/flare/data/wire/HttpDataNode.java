@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import org.apache.pekko.Done;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.actor.ActorSystem;
@@ -181,30 +182,24 @@ final class HttpDataNode implements DataNode {
 
     @Override
     public CompletionStage<CopyReceipt> verify(ChunkId chunk) {
-        NodeCall call = NodeCall.verify(chunk);
-        return caller.translateErrors(
-                call,
-                caller.sendWithRetry(call, NodeCaller.request(call), stallTimeout)
-                        .thenApply(this::receipt));
+        return sendWithRetry(NodeCall.verify(chunk), sent -> sent.thenApply(this::receipt));
     }
 
     @Override
     public CompletionStage<Boolean> delete(ChunkId chunk, long freedIndex) {
-        NodeCall call = NodeCall.delete(chunk, freedIndex);
-        return caller.translateErrors(
-                call,
-                caller.sendWithRetry(call, NodeCaller.request(call), stallTimeout)
-                        .handle((response, failure) -> {
-                            if (failure != null) {
-                                if (FlareException.unwrap(failure) instanceof NodeCaller.ErrorResponseException rejected
-                                        && rejected.error == NodeError.STALE_GENERATION) {
-                                    return false;
-                                }
-                                throw new CompletionException(FlareException.unwrap(failure));
-                            }
-                            response.discardEntityBytes(system);
-                            return true;
-                        }));
+        return sendWithRetry(
+                NodeCall.delete(chunk, freedIndex),
+                sent -> sent.handle((response, failure) -> {
+                    if (failure != null) {
+                        if (FlareException.unwrap(failure) instanceof NodeCaller.ErrorResponseException rejected
+                                && rejected.error == NodeError.STALE_GENERATION) {
+                            return false;
+                        }
+                        throw new CompletionException(FlareException.unwrap(failure));
+                    }
+                    response.discardEntityBytes(system);
+                    return true;
+                }));
     }
 
     @Override
@@ -231,12 +226,7 @@ final class HttpDataNode implements DataNode {
 
     @Override
     public CompletionStage<List<ChunkId>> inventory(Optional<ChunkId> after, int limit) {
-        NodeCall call = NodeCall.inventory(after, limit);
-        return caller.translateErrors(
-                call,
-                caller.sendWithRetry(call, NodeCaller.request(call), stallTimeout)
-                        .thenCompose(caller::text)
-                        .thenApply(NodeWire::inventory));
+        return readText(NodeCall.inventory(after, limit), NodeWire::inventory);
     }
 
     @Override
@@ -250,23 +240,28 @@ final class HttpDataNode implements DataNode {
     }
 
     private CompletionStage<Done> sendCommand(NodeCall call) {
-        return caller.translateErrors(
+        return sendWithRetry(
                 call,
-                caller.sendWithRetry(call, NodeCaller.request(call), stallTimeout)
-                        .thenApply(response -> {
-                            response.discardEntityBytes(system);
-                            return Done.getInstance();
-                        }));
+                sent -> sent.thenApply(response -> {
+                    response.discardEntityBytes(system);
+                    return Done.getInstance();
+                }));
+    }
+
+    private <T> CompletionStage<T> readText(NodeCall call, Function<String, T> parse) {
+        return sendWithRetry(call, sent -> sent.thenCompose(caller::text).thenApply(parse));
+    }
+
+    /** Sends a call that has no body. Failures of {@code read} are translated like those of the call. */
+    private <T> CompletionStage<T> sendWithRetry(
+            NodeCall call, Function<CompletionStage<HttpResponse>, CompletionStage<T>> read) {
+        return caller.translateErrors(
+                call, read.apply(caller.sendWithRetry(call, NodeCaller.request(call), stallTimeout)));
     }
 
     @Override
     public CompletionStage<SyncTimes> measureSyncs() {
-        NodeCall call = NodeCall.MEASURE_SYNCS;
-        return caller.translateErrors(
-                call,
-                caller.sendWithRetry(call, NodeCaller.request(call), stallTimeout)
-                        .thenCompose(caller::text)
-                        .thenApply(NodeWire::syncs));
+        return readText(NodeCall.MEASURE_SYNCS, NodeWire::syncs);
     }
 
     @Override

@@ -8,10 +8,10 @@ import flare.data.DataNodeException.Kind;
 import flare.model.ChunkId;
 import flare.model.FlareException;
 import flare.model.text.Durations;
+import flare.util.Futures;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
@@ -23,10 +23,7 @@ public record TimeLimitedProvider(DataNode node, Duration stallTimeout) implemen
     @Override
     public CompletionStage<CopyContent> get(ChunkId chunk, int firstBlock, int blocks) {
         // Content that arrives late needs no cleanup, because a local source holds no resources until it is run.
-        return node.get(chunk, firstBlock, blocks)
-                .toCompletableFuture()
-                .copy()
-                .orTimeout(stallTimeout.toMillis(), TimeUnit.MILLISECONDS)
+        return Futures.withTimeout(node.get(chunk, firstBlock, blocks), stallTimeout)
                 .exceptionallyCompose(failure -> CompletableFuture.failedFuture(translate(chunk, failure)))
                 .thenApply(content -> content.buffered().isPresent() ? content : watched(chunk, content));
     }

@@ -48,9 +48,9 @@ public final class LogFiles {
         if (Files.notExists(directory)) {
             return List.of();
         }
-        try (Stream<Path> files = Files.list(directory)) {
-            return files.flatMap(file -> segment(file).stream()).toList();
-        }
+        return DurableFiles.children(directory).stream()
+                .flatMap(file -> segment(file).stream())
+                .toList();
     }
 
     private static Optional<Segment> segment(Path file) {

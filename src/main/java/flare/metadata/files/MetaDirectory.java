@@ -124,10 +124,8 @@ public final class MetaDirectory implements AutoCloseable {
 
     /** Deletes the Raft groups that a failed import left behind. */
     public void deleteGroups() throws IOException {
-        try (Stream<Path> groups = Files.list(raft())) {
-            for (Path group : groups.toList()) {
-                DurableFiles.deleteTree(group);
-            }
+        for (Path group : DurableFiles.children(raft())) {
+            DurableFiles.deleteTree(group);
         }
     }
 

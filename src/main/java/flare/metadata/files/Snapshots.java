@@ -18,7 +18,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 import org.apache.ratis.io.MD5Hash;
 import org.apache.ratis.server.storage.FileInfo;
 import org.apache.ratis.server.storage.RaftStorage;
@@ -276,12 +275,7 @@ public final class Snapshots implements StateMachineStorage {
     }
 
     private static List<Path> children(Path parent, String prefix) throws IOException {
-        if (Files.notExists(parent)) {
-            return List.of();
-        }
-        try (Stream<Path> children = Files.list(parent)) {
-            return children.filter(path -> name(path).startsWith(prefix)).toList();
-        }
+        return Files.notExists(parent) ? List.of() : DurableFiles.children(parent, prefix);
     }
 
     private Path directory() {

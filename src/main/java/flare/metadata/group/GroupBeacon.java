@@ -93,8 +93,7 @@ public final class GroupBeacon implements AutoCloseable {
         PeerRpc opened = new PeerRpc(TIMEOUT, transport);
         rpc = opened;
         for (Member target : targets) {
-            var unused = timer.scheduleWithFixedDelay(
-                    () -> contact(opened, target), 0, PERIOD.toMillis(), TimeUnit.MILLISECONDS);
+            DaemonThreads.repeat(timer, Duration.ZERO, PERIOD, () -> contact(opened, target));
         }
     }
 

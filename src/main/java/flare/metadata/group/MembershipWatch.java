@@ -8,7 +8,6 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.apache.ratis.protocol.RaftPeer;
@@ -67,7 +66,7 @@ public final class MembershipWatch implements Closeable {
     }
 
     public void start() {
-        var unused = timer.scheduleWithFixedDelay(this::check, 0, PERIOD.toMillis(), TimeUnit.MILLISECONDS);
+        DaemonThreads.repeat(timer, Duration.ZERO, PERIOD, this::check);
     }
 
     /** Returns true until the leader has confirmed that this peer is a member. */

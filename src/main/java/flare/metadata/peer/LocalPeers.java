@@ -91,8 +91,7 @@ final class LocalPeers implements Peers {
         try {
             PeerStartup.Result startup = new PeerStartup(options, disks, replicated, slots).run();
             LocalPeers peers = new LocalPeers(slots, startup, options.raft().reserve(), replicated.clock(), onFailure);
-            var unused =
-                    peers.monitor.scheduleWithFixedDelay(peers::check, 0, PERIOD.toMillis(), TimeUnit.MILLISECONDS);
+            DaemonThreads.repeat(peers.monitor, Duration.ZERO, PERIOD, peers::check);
             if (slots.hasDisks()) {
                 peers.manager.start();
             }

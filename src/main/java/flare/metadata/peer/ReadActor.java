@@ -3,12 +3,12 @@ package flare.metadata.peer;
 import flare.metadata.Unavailable;
 import flare.model.FlareException;
 import flare.model.text.Durations;
+import flare.util.Futures;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.Behavior;
@@ -138,11 +138,7 @@ final class ReadActor<P> extends AbstractBehavior<ReadActor.Message<P>> {
     }
 
     private CompletionStage<P> confirmation() {
-        try {
-            return confirm.get().toCompletableFuture().copy().orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS);
-        } catch (RuntimeException e) {
-            return CompletableFuture.failedFuture(e);
-        }
+        return Futures.attempt(() -> Futures.withTimeout(confirm.get(), timeout));
     }
 
     private void failTimedOut(Throwable cause) {

@@ -12,7 +12,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -62,7 +61,7 @@ final class AddressWatch implements Closeable {
     /** Starts a thread only if this peer is known by a name, because the other peers then are too. */
     void start(String ownHost) {
         if (!ownHost.matches("localhost|[0-9.]+|.*:.*")) {
-            var unused = timer.scheduleWithFixedDelay(this::check, 0, PERIOD.toMillis(), TimeUnit.MILLISECONDS);
+            DaemonThreads.repeat(timer, Duration.ZERO, PERIOD, this::check);
         }
     }
 

@@ -1,5 +1,6 @@
 package flare.metadata.raft;
 
+import flare.util.Futures;
 import java.time.Duration;
 import java.util.List;
 import java.util.Queue;
@@ -8,7 +9,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import org.apache.ratis.protocol.RaftPeer;
@@ -34,12 +34,10 @@ final class ConfirmationRound {
     /** Completes with the voters that have confirmed. Asks all remaining voters after {@code hedgeDelay}. */
     CompletableFuture<Set<RaftPeer>> run(Duration hedgeDelay) {
         ask(needed);
-        var unused = result.copy()
-                .orTimeout(hedgeDelay.toMillis(), TimeUnit.MILLISECONDS)
-                .exceptionallyAsync(late -> {
-                    ask(Integer.MAX_VALUE);
-                    return Set.of();
-                });
+        var unused = Futures.withTimeout(result, hedgeDelay).exceptionallyAsync(late -> {
+            ask(Integer.MAX_VALUE);
+            return Set.of();
+        });
         return result;
     }
 

@@ -11,7 +11,6 @@ import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -75,8 +74,7 @@ final class DirectoryWatch implements Closeable {
 
     /** Starts the periodic checks. The log is measured on the same thread, because that also waits for this disk. */
     void start(LogSpaceWatch logSpace) {
-        var unused = timer.scheduleWithFixedDelay(
-                () -> check(logSpace), PERIOD.toMillis(), PERIOD.toMillis(), TimeUnit.MILLISECONDS);
+        DaemonThreads.repeat(timer, PERIOD, PERIOD, () -> check(logSpace));
     }
 
     /** Returns a description of the lost files and the remedy, or empty if all files are in place. */

@@ -9,12 +9,10 @@ import flare.metadata.state.ReplicatedState;
 import flare.metadata.state.ReplicatedState.Position;
 import flare.util.io.DurableFiles;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -157,7 +155,7 @@ public final class LiveState implements AutoCloseable {
             }
         }
         DurableFiles.deleteTree(root.resolve("restoring"));
-        for (Path removed : named(REMOVED)) {
+        for (Path removed : DurableFiles.children(root, REMOVED)) {
             DurableFiles.deleteTree(removed);
         }
     }
@@ -170,14 +168,7 @@ public final class LiveState implements AutoCloseable {
     }
 
     private List<Path> generations() throws IOException {
-        return named(PREFIX);
-    }
-
-    private List<Path> named(String prefix) throws IOException {
-        try (Stream<Path> children = Files.list(root)) {
-            return children.filter(path -> path.getFileName().toString().startsWith(prefix))
-                    .toList();
-        }
+        return DurableFiles.children(root, PREFIX);
     }
 
     private static long number(Path directory) {

@@ -1,10 +1,10 @@
 package flare.metadata.raft;
 
+import flare.util.Futures;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
 import org.apache.ratis.server.DivisionInfo;
 
 /** Confirms that one peer's state includes every committed entry, so that a read on it is linearizable. */
@@ -59,14 +59,12 @@ record ReadConfirmation(
     private CompletableFuture<Void> awaitApplied(long index, Duration delay) {
         CompletableFuture<Void> applied = stateMachine.applied(index);
         if (!applied.isDone() && !division.info().isLeader()) {
-            var unused = applied.copy()
-                    .orTimeout(delay.toMillis(), TimeUnit.MILLISECONDS)
-                    .exceptionallyAsync(late -> {
-                        if (division.committed() < index) {
-                            calls.learnCommit();
-                        }
-                        return null;
-                    });
+            var unused = Futures.withTimeout(applied, delay).exceptionallyAsync(late -> {
+                if (division.committed() < index) {
+                    calls.learnCommit();
+                }
+                return null;
+            });
         }
         return applied;
     }

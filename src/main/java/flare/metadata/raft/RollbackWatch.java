@@ -5,7 +5,6 @@ import flare.util.DaemonThreads;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.protocol.RaftPeer;
 import org.slf4j.Logger;
@@ -36,8 +35,7 @@ final class RollbackWatch {
     }
 
     void start() {
-        var unused = timer.scheduleWithFixedDelay(
-                this::recheckAll, PERIOD.toMillis(), PERIOD.toMillis(), TimeUnit.MILLISECONDS);
+        DaemonThreads.repeat(timer, PERIOD, PERIOD, this::recheckAll);
     }
 
     /** Returns false if this peer or the candidate is known to be an older copy. May send a request to the candidate. */

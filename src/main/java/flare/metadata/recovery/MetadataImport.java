@@ -41,7 +41,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -143,12 +142,7 @@ public final class MetadataImport {
      * @param peer {@code id@host:port}, as in {@code flare.raft.peers}
      */
     public static Imported run(InputStream backup, Path dataDir, String peer, FsckRepair repair) throws IOException {
-        List<Path> children = List.of();
-        if (Files.isDirectory(dataDir)) {
-            try (Stream<Path> entries = Files.list(dataDir)) {
-                children = entries.toList();
-            }
-        }
+        List<Path> children = Files.isDirectory(dataDir) ? DurableFiles.children(dataDir) : List.of();
         return run(backup, dataDir.resolve("meta"), children, peer, repair);
     }
 

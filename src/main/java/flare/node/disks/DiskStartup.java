@@ -293,13 +293,6 @@ final class DiskStartup {
     }
 
     static boolean await(BooleanSupplier condition, Duration limit) {
-        long deadline = System.nanoTime() + limit.toNanos();
-        while (!condition.getAsBoolean()) {
-            if (System.nanoTime() - deadline > 0) {
-                return false;
-            }
-            Await.pause(POLL_INTERVAL);
-        }
-        return true;
+        return Await.until(condition, POLL_INTERVAL, System.nanoTime() + limit.toNanos());
     }
 }

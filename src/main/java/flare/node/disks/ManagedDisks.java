@@ -67,13 +67,14 @@ public final class ManagedDisks implements DiskSet, AutoCloseable {
         started = true;
         awaitRecordStored();
         monitors.forEach(DiskMonitor::schedule);
-        repeat(watchdog, settings.data().diskCheckTimeout().dividedBy(HangDetector.TICKS_PER_TIMEOUT), this::watch);
-        repeat(dataDirThread, settings.data().diskCheckInterval(), () -> dataDir.write(registry.record()));
+        Duration tick = settings.data().diskCheckTimeout().dividedBy(HangDetector.TICKS_PER_TIMEOUT);
+        DaemonThreads.repeat(watchdog, Duration.ZERO, tick, this::watch);
+        DaemonThreads.repeat(
+                dataDirThread,
+                Duration.ZERO,
+                settings.data().diskCheckInterval(),
+                () -> dataDir.write(registry.record()));
         return this;
-    }
-
-    private static void repeat(ScheduledExecutorService thread, Duration period, Runnable task) {
-        var unused = thread.scheduleWithFixedDelay(task, 0, Math.max(1, period.toNanos()), TimeUnit.NANOSECONDS);
     }
 
     /** If all disks vanish at once, they were probably unmounted, and there would be nothing to rebuild from. */

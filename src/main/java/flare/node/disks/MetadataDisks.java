@@ -17,7 +17,6 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -52,7 +51,7 @@ public final class MetadataDisks implements DiskSet, AutoCloseable {
         this.directories = Stream.concat(data.directories().stream(), metadataDirs.stream())
                 .toList();
         DaemonThreads.start("metadata-dir", this::warnOfUnlisted);
-        long period = settings.diskCheckInterval().toNanos();
+
         for (Path directory : metadataDirs) {
             SpaceReserve reserve = new SpaceReserve(directory);
             AtomicBoolean checked = new AtomicBoolean();
@@ -60,7 +59,7 @@ public final class MetadataDisks implements DiskSet, AutoCloseable {
                 check(directory, reserve);
                 checked.set(true);
             };
-            var unused = threads.scheduleWithFixedDelay(check, 0, period, TimeUnit.NANOSECONDS);
+            DaemonThreads.repeat(threads, Duration.ZERO, settings.diskCheckInterval(), check);
             DiskStartup.await(checked::get, settings.diskCheckTimeout());
         }
     }

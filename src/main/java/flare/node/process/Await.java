@@ -10,6 +10,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /** Blocking waits for startup and shutdown, the only times when Flare blocks a caller's thread. */
@@ -45,6 +46,17 @@ public final class Await {
 
     public static void stopped(CompletionStage<?> stage, Duration limit) throws Exception {
         stage.toCompletableFuture().get(limit.toMillis(), TimeUnit.MILLISECONDS);
+    }
+
+    /** Polls the condition, and returns false if the deadline passes first. */
+    public static boolean until(BooleanSupplier condition, Duration interval, long deadlineNanos) {
+        while (!condition.getAsBoolean()) {
+            if (System.nanoTime() - deadlineNanos > 0) {
+                return false;
+            }
+            pause(interval);
+        }
+        return true;
     }
 
     /**

@@ -22,7 +22,6 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -71,8 +70,7 @@ public final class DirectoryBuckets {
             ScheduledExecutorService thread = DaemonThreads.scheduler("directory-buckets");
             shutdown.add("directory buckets", thread::shutdownNow);
             CompletableFuture<Void> first = CompletableFuture.runAsync(directories::poll, thread);
-            var unused = thread.scheduleWithFixedDelay(
-                    directories::poll, POLL_INTERVAL.toMillis(), POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
+            DaemonThreads.repeat(thread, POLL_INTERVAL, POLL_INTERVAL, directories::poll);
             Await.done("Creating buckets for directories", first, TIMEOUT);
         }
     }

@@ -14,6 +14,7 @@ import flare.model.layout.Stripe;
 import flare.object.common.Failures;
 import flare.object.common.ObjectEnvironment;
 import flare.object.common.ObjectMetrics;
+import flare.util.Futures;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,7 +24,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import scala.concurrent.duration.FiniteDuration;
@@ -172,11 +172,7 @@ public final class CopyDropper implements DamageReport {
         for (NodeId id : shard.nodes()) {
             Optional<DataNode> node = environment.dataNodes().find(id);
             if (node.isPresent() && !environment.unresponsive().test(id)) {
-                return node.get()
-                        .verify(shard.id())
-                        .toCompletableFuture()
-                        .copy()
-                        .orTimeout(SHARD_CHECK_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+                return Futures.withTimeout(node.get().verify(shard.id()), SHARD_CHECK_TIMEOUT)
                         .handle((receipt, failure) -> failure == null && receipt.matches(shard)
                                 ? Optional.of(
                                         new Command.ShardLocation(shard.id().ordinal(), id))

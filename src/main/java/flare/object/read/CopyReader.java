@@ -14,13 +14,14 @@ import flare.model.NodeId;
 import flare.model.layout.ChunkRecord;
 import flare.model.text.Durations;
 import flare.object.common.ObjectEnvironment;
+import flare.util.Futures;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.pekko.NotUsed;
@@ -107,9 +108,8 @@ final class CopyReader {
 
     private CompletableFuture<CopyContent> withTimeout(
             CompletableFuture<CopyContent> opening, ChunkRecord chunk, NodeId id) {
-        long limitMillis = environment.settings().readStallTimeout().toMillis();
-        CompletableFuture<CopyContent> bounded = opening.copy().orTimeout(limitMillis, TimeUnit.MILLISECONDS);
-        return bounded.exceptionally(failure -> {
+        Duration limit = environment.settings().readStallTimeout();
+        return Futures.withTimeout(opening, limit).exceptionally(failure -> {
             if (!(FlareException.unwrap(failure) instanceof TimeoutException)) {
                 throw failure instanceof RuntimeException known ? known : new IllegalStateException(failure);
             }
@@ -117,8 +117,7 @@ final class CopyReader {
             late.thenAccept(content -> discard(content, environment.materializer()));
             throw new DataNodeException(
                     Kind.UNREACHABLE,
-                    "chunk " + chunk.id() + " on node " + id + ": no response within "
-                            + Durations.format(environment.settings().readStallTimeout()));
+                    "chunk " + chunk.id() + " on node " + id + ": no response within " + Durations.format(limit));
         });
     }
 

@@ -6,13 +6,14 @@ import flare.model.ChunkId;
 import flare.model.NodeId;
 import flare.model.layout.ChunkRecord;
 import flare.object.common.ObjectEnvironment;
+import flare.util.Futures;
+import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
@@ -22,7 +23,7 @@ import java.util.stream.Stream;
 public final class FailedReads {
 
     private static final int MAX_CHUNKS = 32;
-    private static final long VERIFY_TIMEOUT_SECONDS = 5;
+    private static final Duration VERIFY_TIMEOUT = Duration.ofSeconds(5);
 
     private final ObjectEnvironment environment;
     private final Set<ChunkId> chunks = new LinkedHashSet<>();
@@ -107,10 +108,7 @@ public final class FailedReads {
         return environment
                 .dataNodes()
                 .find(id)
-                .map(node -> node.verify(chunk.id())
-                        .toCompletableFuture()
-                        .copy()
-                        .orTimeout(VERIFY_TIMEOUT_SECONDS, TimeUnit.SECONDS)
+                .map(node -> Futures.withTimeout(node.verify(chunk.id()), VERIFY_TIMEOUT)
                         .handle((receipt, failure) -> failure == null && receipt.matches(chunk)))
                 .orElse(CompletableFuture.completedFuture(false));
     }

@@ -23,6 +23,7 @@ import flare.object.service.ObjectLocator.LocatedStripe;
 import flare.object.service.ObjectLocator.Piece;
 import flare.object.service.ObjectLocator.Verdict;
 import flare.object.service.PieceFinder.Span;
+import flare.util.Futures;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -31,7 +32,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -168,11 +168,7 @@ final class CopyInspector {
         CompletionStage<Check> check = node.isEmpty()
                 ? done(new Check(
                         Verdict.UNKNOWN, "node " + id + " is " + copy.node().state() + " and was not contacted"))
-                : node.get()
-                        .verify(chunk.id())
-                        .toCompletableFuture()
-                        .copy()
-                        .orTimeout(checkTimeout.toMillis(), TimeUnit.MILLISECONDS)
+                : Futures.withTimeout(node.get().verify(chunk.id()), checkTimeout)
                         .handle((receipt, failure) -> evaluate(chunk, receipt, failure));
         return check.thenApply(result -> new Copy(copy.node(), copy.status(), Optional.of(result)));
     }

@@ -7,7 +7,6 @@ import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Stream;
 
 /**
  * Finds the device that holds a {@link Volume} of this machine in Linux's sysfs.
@@ -73,10 +72,8 @@ record BlockDevices(Path sysfs, Optional<String> boot) {
             return wholeDevice(device.resolve(".."));
         }
         Set<Path> underlying = new HashSet<>();
-        try (Stream<Path> links = Files.list(device.resolve("slaves"))) {
-            for (Path each : links.toList()) {
-                underlying.add(wholeDevice(each));
-            }
+        for (Path each : DurableFiles.children(device.resolve("slaves"))) {
+            underlying.add(wholeDevice(each));
         }
         return underlying.size() == 1 ? underlying.iterator().next() : device;
     }

@@ -139,6 +139,20 @@ public final class DurableFiles {
         }
     }
 
+    /** Returns the entries of a directory, in no particular order. */
+    public static List<Path> children(Path directory) throws IOException {
+        try (Stream<Path> children = Files.list(directory)) {
+            return children.toList();
+        }
+    }
+
+    /** Returns the entries of a directory whose names start with the prefix, in no particular order. */
+    public static List<Path> children(Path directory, String prefix) throws IOException {
+        return children(directory).stream()
+                .filter(child -> String.valueOf(child.getFileName()).startsWith(prefix))
+                .toList();
+    }
+
     /** Returns the regular files below {@code root}, sorted by path. */
     public static List<Path> files(Path root) throws IOException {
         List<Path> files = new ArrayList<>();

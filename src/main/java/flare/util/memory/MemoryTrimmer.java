@@ -3,7 +3,6 @@ package flare.util.memory;
 import flare.util.DaemonThreads;
 import java.time.Duration;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -54,8 +53,7 @@ public final class MemoryTrimmer implements AutoCloseable {
     /** Starts trimming the memory of this JVM. */
     public static MemoryTrimmer start() {
         MemoryTrimmer trimmer = new MemoryTrimmer(new JvmMemory());
-        var unused = trimmer.timer.scheduleWithFixedDelay(
-                trimmer::check, PERIOD.toMillis(), PERIOD.toMillis(), TimeUnit.MILLISECONDS);
+        DaemonThreads.repeat(trimmer.timer, PERIOD, PERIOD, trimmer::check);
         return trimmer;
     }
 

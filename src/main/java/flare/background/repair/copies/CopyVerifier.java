@@ -9,6 +9,7 @@ import flare.model.ChunkId;
 import flare.model.FlareException;
 import flare.model.NodeId;
 import flare.model.layout.ChunkRecord;
+import flare.util.Futures;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -20,7 +21,6 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Predicate;
 import org.apache.pekko.stream.Materializer;
@@ -122,7 +122,7 @@ public final class CopyVerifier {
     }
 
     private CompletionStage<CopyReceipt> withTimeout(CompletionStage<CopyReceipt> call) {
-        return call.toCompletableFuture().copy().orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS);
+        return Futures.withTimeout(call, timeout);
     }
 
     private CompletableFuture<Map<ChunkId, Map<NodeId, Verdict>>> callAll(List<ChunkRecord> chunks, Call call) {

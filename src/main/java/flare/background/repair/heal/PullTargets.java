@@ -3,6 +3,7 @@ package flare.background.repair.heal;
 import flare.data.DataNodeException;
 import flare.data.DataNodeException.Kind;
 import flare.model.NodeId;
+import flare.util.Futures;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -48,8 +49,7 @@ final class PullTargets {
 
     /** Returns the pull's result, or a failure if it times out or the target becomes unhealthy. */
     <T> CompletableFuture<T> withTimeout(NodeId target, CompletionStage<T> pull) {
-        CompletableFuture<T> limited =
-                pull.toCompletableFuture().copy().orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS);
+        CompletableFuture<T> limited = Futures.withTimeout(pull, timeout);
         failOnceUnhealthy(target, limited);
         return limited.whenComplete((pulled, failure) -> {
             if (isTimeout(failure)) {

@@ -14,6 +14,7 @@ import flare.model.Machine;
 import flare.model.NodeId;
 import flare.model.NodeInfo;
 import flare.model.NodeState;
+import flare.util.Futures;
 import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -28,7 +29,6 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.UUID;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -172,11 +172,7 @@ public final class NodeSync implements Worker {
 
     /** Probes an address. Returns any exception as a failed stage, so that the other nodes are still probed. */
     private CompletionStage<NodeHealth> call(URI url) {
-        try {
-            return identify.apply(url);
-        } catch (RuntimeException e) {
-            return CompletableFuture.failedStage(e);
-        }
+        return Futures.attempt(() -> identify.apply(url));
     }
 
     private void reconcile(
