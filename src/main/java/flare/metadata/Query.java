@@ -419,10 +419,10 @@ public sealed interface Query<R> {
     }
 
     /** One page of objects. {@code next} is the {@code after} value for the next page, or empty on the last page. */
-record ObjectPage(List<ObjectInfo> objects, List<byte[]> commonPrefixes, Optional<byte[]> next) {}
+    record ObjectPage(List<ObjectInfo> objects, List<byte[]> commonPrefixes, Optional<byte[]> next) {}
 
     /** One page of buckets. {@code next} is the {@code after} value for the next page, or empty on the last page. */
-record BucketPage(List<BucketInfo> buckets, Optional<String> next) {}
+    record BucketPage(List<BucketInfo> buckets, Optional<String> next) {}
 
     /**
      * A user with everything that is needed to authorize a request.
@@ -448,7 +448,7 @@ record BucketPage(List<BucketInfo> buckets, Optional<String> next) {}
     }
 
     /** One page of versions and delete markers, in key order and newest first. The last page has no {@code next}. */
-record VersionPage(List<ObjectInfo> versions, List<byte[]> commonPrefixes, Optional<VersionsMarker> next) {}
+    record VersionPage(List<ObjectInfo> versions, List<byte[]> commonPrefixes, Optional<VersionsMarker> next) {}
 
     record ObjectParts(ObjectInfo info, List<ObjectPart> parts, boolean truncated) {}
 

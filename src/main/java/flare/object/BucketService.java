@@ -102,5 +102,4 @@ public interface BucketService {
 
     /** Records permanently that a host, with or without a port, addresses the store and not a bucket. */
     CompletionStage<?> recordEndpoint(String host);
-
 }

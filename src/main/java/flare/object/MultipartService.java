@@ -1,7 +1,7 @@
 package flare.object;
 
-import flare.metadata.Query.UploadPage;
 import flare.metadata.Query.PartPage;
+import flare.metadata.Query.UploadPage;
 import flare.model.BucketId;
 import flare.model.ByteRange;
 import flare.model.Cause;
@@ -130,7 +130,6 @@ public interface MultipartService {
             Optional<Replica> replica,
             Supplier<Optional<Cause>> cause) {}
 
-
     /**
      * A request to list uploads. The byte arrays are UTF-8 and may be empty.
      *
@@ -145,6 +144,4 @@ public interface MultipartService {
             byte[] keyMarker,
             Optional<UploadId> uploadMarker,
             int limit) {}
-
-
 }

@@ -1,8 +1,8 @@
 package flare.object;
 
-import flare.metadata.Query.VersionPage;
 import flare.metadata.Query.ObjectPage;
 import flare.metadata.Query.ObjectParts;
+import flare.metadata.Query.VersionPage;
 import flare.model.BucketId;
 import flare.model.BucketInfo;
 import flare.model.BucketRef;
@@ -20,7 +20,6 @@ import flare.model.VersionLock.Retention;
 import flare.model.WriteCondition;
 import flare.model.encryption.WrappedKey;
 import flare.model.replica.Replica;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -253,7 +252,6 @@ public interface ObjectService {
     /** The metadata of the new object, and of the source object at the time of the copy. */
     record Copied(ObjectInfo copy, ObjectInfo source) {}
 
-
     /**
      * An object that has been opened for reading.
      *
@@ -293,7 +291,6 @@ public interface ObjectService {
      */
     record ListRequest(BucketRef bucket, byte[] prefix, byte[] delimiter, byte[] after, int limit) {}
 
-
     /**
      * A request to list versions. The byte arrays are UTF-8 and may be empty.
      *
@@ -308,6 +305,4 @@ public interface ObjectService {
             byte[] keyMarker,
             Optional<VersionId> versionMarker,
             int limit) {}
-
-
 }

@@ -1,8 +1,8 @@
 package flare.s3;
 
-import flare.metadata.Query.ObjectPage;
 import flare.auth.iam.Login;
 import flare.http.ProxySigns;
+import flare.metadata.Query.ObjectPage;
 import flare.model.BucketName;
 import flare.model.Fault;
 import flare.model.FlareException;

@@ -1,8 +1,8 @@
 package flare.s3;
 
-import flare.metadata.Query.VersionPage;
 import flare.metadata.Query.ObjectPage;
 import flare.metadata.Query.ObjectParts;
+import flare.metadata.Query.VersionPage;
 import flare.model.BucketRef;
 import flare.model.ByteRange;
 import flare.model.Checksum;

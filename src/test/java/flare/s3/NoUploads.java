@@ -1,7 +1,7 @@
 package flare.s3;
 
-import flare.metadata.Query.UploadPage;
 import flare.metadata.Query.PartPage;
+import flare.metadata.Query.UploadPage;
 import flare.model.Fault;
 import flare.model.FlareException;
 import flare.model.ObjectInfo;

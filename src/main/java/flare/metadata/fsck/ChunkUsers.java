@@ -1,6 +1,5 @@
 package flare.metadata.fsck;
 
-import flare.metadata.rows.UploadRows;
 import flare.metadata.Referent;
 import flare.metadata.codec.CodingCodec;
 import flare.metadata.codec.ValueCodec;
@@ -11,6 +10,7 @@ import flare.metadata.rows.Keys;
 import flare.metadata.rows.RowReader;
 import flare.metadata.rows.RowScan;
 import flare.metadata.rows.StoredBytes;
+import flare.metadata.rows.UploadRows;
 import flare.metadata.wire.BucketRow;
 import flare.metadata.wire.ChunkRow;
 import flare.metadata.wire.ExtentsRow;
@@ -154,13 +154,15 @@ public final class ChunkUsers {
         }
     }
 
-private void part(UploadId upload, int number) {
-UploadIdRow row = new UploadRows(rows).byId(upload);
-if (row == null) { return; }
-BucketRow bucket = rows.read(Family.BUCKET, Keys.number(row.getBucket()), BucketRow.parser());
-if (bucket != null) {
-ObjectKey key = ObjectKey.of(row.getKey().toByteArray());
-found.add(new Referent.Part(new BucketName(bucket.getName()), key, upload, number));
-}
-}
+    private void part(UploadId upload, int number) {
+        UploadIdRow row = new UploadRows(rows).byId(upload);
+        if (row == null) {
+            return;
+        }
+        BucketRow bucket = rows.read(Family.BUCKET, Keys.number(row.getBucket()), BucketRow.parser());
+        if (bucket != null) {
+            ObjectKey key = ObjectKey.of(row.getKey().toByteArray());
+            found.add(new Referent.Part(new BucketName(bucket.getName()), key, upload, number));
+        }
+    }
 }

@@ -261,7 +261,7 @@ final class FsckCopies {
         private void repair(ChunkId chunk, int copies) {
             repairs++;
             RepairRow queued = rows.read(Family.REPAIR, Keys.repair(copies, chunk), RepairRow.parser());
-int wanted = queued == null ? -1 : queued.getWantedCopies();
+            int wanted = queued == null ? -1 : queued.getWantedCopies();
             if (wanted != row.getWantedCopies()) {
                 findings.problem(
                         "chunk " + chunk + " has " + copies + " of " + Plurals.count(row.getWantedCopies(), "copy")

@@ -1,6 +1,5 @@
 package flare.metadata.fsck;
 
-import flare.metadata.rows.EntryBatch;
 import flare.metadata.rows.Family;
 import flare.metadata.rows.Keys;
 import flare.metadata.rows.RowReader;

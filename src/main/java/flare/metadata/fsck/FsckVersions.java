@@ -1,7 +1,7 @@
 package flare.metadata.fsck;
 
-import flare.metadata.rows.Extents;
 import flare.metadata.rows.EntryBatch;
+import flare.metadata.rows.Extents;
 import flare.metadata.rows.Family;
 import flare.metadata.rows.Keys;
 import flare.metadata.rows.RowReader;
@@ -234,11 +234,12 @@ final class FsckVersions {
             findings.missingContent(name + " has no content", null);
         }
         findings.compare("bytes of " + name, row.getSize(), bytes(extents));
-        if (row.getExtras().hasEncryption() && !LostContent.isPlaceholder(extents) && !Extents.isFullyEncrypted(extents)) {
+        if (row.getExtras().hasEncryption()
+                && !LostContent.isPlaceholder(extents)
+                && !Extents.isFullyEncrypted(extents)) {
             findings.problem(name + " is marked as encrypted, but has unencrypted bytes");
         }
     }
-
 
     static long bytes(ExtentsRow extents) {
         return extents.getInline().size()
@@ -303,6 +304,6 @@ final class FsckVersions {
 
     private boolean isOpen(long number) {
         UploadIdRow row = rows.read(Family.UPLOAD_ID, Keys.number(number), UploadIdRow.parser());
-return row != null && !row.hasCompleted();
+        return row != null && !row.hasCompleted();
     }
 }

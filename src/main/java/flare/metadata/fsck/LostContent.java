@@ -1,6 +1,5 @@
 package flare.metadata.fsck;
 
-import flare.metadata.codec.ValueCodec;
 import flare.metadata.rows.EntryBatch;
 import flare.metadata.rows.Family;
 import flare.metadata.rows.Keys;
@@ -87,7 +86,7 @@ final class LostContent {
             }
         }
         ClusterValue cluster = rows.read(Family.META, Keys.CLUSTER, ClusterValue.parser());
-int wanted = cluster == null ? 1 : cluster.getSettings().getWantedCopies();
+        int wanted = cluster == null ? 1 : cluster.getSettings().getWantedCopies();
         BlobRow.Builder blob = BlobRow.newBuilder()
                 .setSize(Math.max(size, end))
                 // Without any chunk, the comparison with the disks would not find the objects that use this blob.

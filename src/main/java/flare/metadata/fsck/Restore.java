@@ -9,7 +9,6 @@ import flare.metadata.codec.ValueCodec;
 import flare.metadata.rows.EntryBatch;
 import flare.metadata.rows.Family;
 import flare.metadata.rows.Keys;
-import flare.metadata.rows.RowScan;
 import flare.metadata.state.ApplyContext;
 import flare.metadata.state.ReplicatedState.Position;
 import flare.metadata.state.RocksState;
@@ -18,7 +17,6 @@ import flare.metadata.state.WorkerCommands;
 import flare.metadata.wire.ClusterValue;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -66,7 +64,8 @@ public final class Restore {
                 ValueCodec.encode(
                         new ClusterState(before.clusterId(), FeatureLevel.SUPPORTED, epoch, before.settings())));
         batch.counters().setRestoredAt(entry.index());
-        List<Long> ids = batch.list(Family.SESSION, scan -> ByteBuffer.wrap(scan.key()).getLong());
+        List<Long> ids =
+                batch.list(Family.SESSION, scan -> ByteBuffer.wrap(scan.key()).getLong());
         ids.forEach(id -> SessionCommands.end(batch, id));
         sessions = ids.size();
         WorkerCommands workers = new WorkerCommands(entry);
@@ -76,5 +75,4 @@ public final class Restore {
             workers.control(StoreFlag.RESTORED_UPGRADE.set());
         }
     }
-
 }

@@ -24,7 +24,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 
 /** Runs queries about buckets on one snapshot. */
 final class BucketQueries {
@@ -86,13 +85,14 @@ final class BucketQueries {
                     String last = found.get(found.size() - 1).name().value();
                     return new Query.BucketPage(found, Optional.of(last));
                 }
-                found.add(info(BucketRows.indexed(rows, new BucketId(ByteBuffer.wrap(value).getLong())), withDocuments));
+                found.add(info(
+                        BucketRows.indexed(
+                                rows, new BucketId(ByteBuffer.wrap(value).getLong())),
+                        withDocuments));
             }
         }
         return new Query.BucketPage(found, Optional.empty());
     }
-
-
 
     private BucketInfo info(BucketRow row, boolean withDocuments) {
         BucketId id = new BucketId(row.getId());

@@ -1,10 +1,10 @@
 package flare.metadata.query;
 
-import flare.metadata.rows.BucketRows;
 import flare.metadata.FeatureLevel;
 import flare.metadata.HandlerTable;
 import flare.metadata.Query;
 import flare.metadata.codec.LockCodec;
+import flare.metadata.rows.BucketRows;
 import flare.metadata.rows.BucketRules;
 import flare.metadata.rows.MetaRows;
 import flare.metadata.rows.RowReader;

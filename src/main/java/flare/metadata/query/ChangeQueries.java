@@ -1,6 +1,5 @@
 package flare.metadata.query;
 
-import flare.metadata.rows.MetaRows;
 import flare.metadata.ChangeQuery;
 import flare.metadata.HandlerTable;
 import flare.metadata.codec.ChangeCodec;
@@ -9,11 +8,11 @@ import flare.metadata.rows.ChangeRows;
 import flare.metadata.rows.EntryBatch;
 import flare.metadata.rows.Family;
 import flare.metadata.rows.Keys;
+import flare.metadata.rows.MetaRows;
 import flare.metadata.rows.RowReader;
 import flare.metadata.rows.RowScan;
 import flare.metadata.wire.ChangeLogRow;
 import flare.metadata.wire.ChangeRow;
-import flare.metadata.wire.CountersRow;
 import flare.metadata.wire.OpenItemValue;
 import flare.metadata.wire.PositionRow;
 import flare.metadata.wire.SubscriptionRow;
@@ -221,7 +220,7 @@ public final class ChangeQueries {
 
     private long endSequencer(long nextNumber) {
         long last = MetaRows.counters(reader).getLastSequencer();
-return last == 0 ? nextNumber - 1 : last + 1;
+        return last == 0 ? nextNumber - 1 : last + 1;
     }
 
     private static Instant time(ChangeRow change) {

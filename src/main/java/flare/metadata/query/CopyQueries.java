@@ -155,14 +155,19 @@ final class CopyQueries {
                 .map(chunk -> Keys.after(Keys.copy(list.node(), chunk)))
                 .orElse(Keys.node(list.node()));
         byte[] to = Keys.prefixEnd(Keys.node(list.node()));
-return rows.list(Family.FREED, from, to, list.limit(), scan -> new Command.FreedCopy(list.node(), Keys.chunkOfCopy(scan.key()), index(scan.value(), Family.FREED)));
+        return rows.list(
+                Family.FREED,
+                from,
+                to,
+                list.limit(),
+                scan -> new Command.FreedCopy(
+                        list.node(), Keys.chunkOfCopy(scan.key()), index(scan.value(), Family.FREED)));
     }
 
     private Optional<Command.FreedCopy> findFreed(Query.FindFreed find) {
         return Optional.ofNullable(rows.get(Family.FREED, Keys.copy(find.node(), find.chunk())))
                 .map(row -> new Command.FreedCopy(find.node(), find.chunk(), index(row, Family.FREED)));
     }
-
 
     private static long index(byte[] row, Family family) {
         return EntryBatch.parse(family, row, CopyRow.parser()).getIndex();
@@ -174,7 +179,8 @@ return rows.list(Family.FREED, from, to, list.limit(), scan -> new Command.Freed
         try (RowScan scan = rows.scan(Family.PENDING, Keys.node(list.from()), Keys.LAST)) {
             while (pending.size() < list.limit() && scan.next()) {
                 NodeId node = Keys.nodeOf(scan.key());
-                pending.add(new Query.PendingCopy(node, Keys.chunkOfCopy(scan.key()), index(scan.value(), Family.PENDING)));
+                pending.add(
+                        new Query.PendingCopy(node, Keys.chunkOfCopy(scan.key()), index(scan.value(), Family.PENDING)));
             }
         }
         return pending;
@@ -223,7 +229,7 @@ return rows.list(Family.FREED, from, to, list.limit(), scan -> new Command.Freed
 
     private boolean isReferenced(BlobId blob) {
         BlobRow row = rows.read(Family.BLOB, Keys.blob(blob), BlobRow.parser());
-return row != null && row.getReferences() > 0;
+        return row != null && row.getReferences() > 0;
     }
 
     private List<CopyStatus> explain(Query.ExplainCopies explain) {

@@ -1,10 +1,10 @@
 package flare.metadata.query;
 
-import flare.metadata.rows.BucketRows;
 import flare.metadata.HandlerTable;
 import flare.metadata.ProvisionalGap;
 import flare.metadata.Query;
 import flare.metadata.codec.LifecycleCodec;
+import flare.metadata.rows.BucketRows;
 import flare.metadata.rows.EntryBatch;
 import flare.metadata.rows.Family;
 import flare.metadata.rows.Keys;
@@ -23,7 +23,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 
 /** Runs queries about lifecycle rules on one snapshot. */
 final class LifecycleQueries {
@@ -68,7 +67,6 @@ final class LifecycleQueries {
         BucketRow bucket = BucketRows.find(rows, id);
         return bucket != null && bucket.getVersions() > 0;
     }
-
 
     /** Returns the last midnight for which the bucket's rules were applied. */
     Optional<Instant> processedUntil(BucketId bucket) {

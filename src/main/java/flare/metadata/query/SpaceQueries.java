@@ -1,13 +1,13 @@
 package flare.metadata.query;
 
-import flare.metadata.rows.BucketRows;
-import flare.metadata.rows.MetaRows;
 import flare.metadata.HandlerTable;
 import flare.metadata.Query;
 import flare.metadata.codec.ValueCodec;
+import flare.metadata.rows.BucketRows;
 import flare.metadata.rows.EntryBatch;
 import flare.metadata.rows.Family;
 import flare.metadata.rows.Keys;
+import flare.metadata.rows.MetaRows;
 import flare.metadata.rows.RowReader;
 import flare.metadata.rows.RowScan;
 import flare.metadata.rows.SpaceTally;

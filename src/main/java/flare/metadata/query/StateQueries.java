@@ -39,7 +39,6 @@ import flare.model.BucketId;
 import flare.model.ChunkId;
 import flare.model.Fault;
 import flare.model.FlareException;
-import flare.model.NodeId;
 import flare.model.NodeInfo;
 import flare.model.NodeState;
 import flare.model.ObjectInfo;
@@ -144,7 +143,9 @@ public final class StateQueries {
                 .map(ValueCodec::decode);
     }
 
-private BucketRow bucket(BucketId id) { return BucketRows.requireUsable(id, BucketRows.find(rows, id)); }
+    private BucketRow bucket(BucketId id) {
+        return BucketRows.requireUsable(id, BucketRows.find(rows, id));
+    }
 
     /** Checks the quota, optimistically assuming that the write replaces the key's current version. */
     private boolean checkQuota(Query.CheckQuota check) {
@@ -215,7 +216,11 @@ private BucketRow bucket(BucketId id) { return BucketRows.requireUsable(id, Buck
     }
 
     private ExtentsRow extents(ObjectInfo info) {
-        return rows.existing(Family.EXTENTS, Keys.number(info.version()), ExtentsRow.parser(), () -> "Version " + info.version() + " of " + info.key() + " has no extents");
+        return rows.existing(
+                Family.EXTENTS,
+                Keys.number(info.version()),
+                ExtentsRow.parser(),
+                () -> "Version " + info.version() + " of " + info.key() + " has no extents");
     }
 
     private StoredContent content(ExtentsRow row) {
@@ -237,7 +242,11 @@ private BucketRow bucket(BucketId id) { return BucketRows.requireUsable(id, Buck
     /** Returns a blob's first chunks. Tries point reads first, because most blobs have one chunk and need no scan. */
     private List<ChunkRecord> firstChunks(BlobId blob) {
         ChunkId first = new ChunkId(blob, 0);
-        ChunkRow row = rows.existing(Family.CHUNK, Keys.chunk(first), ChunkRow.parser(), () -> "Chunk " + first + " has no row, although an object refers to it");
+        ChunkRow row = rows.existing(
+                Family.CHUNK,
+                Keys.chunk(first),
+                ChunkRow.parser(),
+                () -> "Chunk " + first + " has no row, although an object refers to it");
         if (rows.read(Family.CHUNK, Keys.chunk(blob, 1), ChunkRow.parser()) == null) {
             return List.of(StripeRows.record(first, row));
         }
@@ -246,11 +255,19 @@ private BucketRow bucket(BucketId id) { return BucketRows.requireUsable(id, Buck
 
     private List<Query.NodeUsage> nodes() {
         return rows.list(Family.NODE, scan -> {
-NodeRow node = EntryBatch.parse(Family.NODE, scan.value(), NodeRow.parser());
-UsageRow usage = rows.readOr(Family.USAGE, scan.key(), UsageRow.getDefaultInstance());
-NodeInfo info = new NodeInfo(Keys.nodeOf(scan.key()), new UUID(node.getUuidHigh(), node.getUuidLow()), URI.create(node.getUrl()), node.getZone(), node.getWeight(), node.getIncarnation(), NodeState.valueOf(node.getState()));
-return new Query.NodeUsage(info, usage.getCopies(), usage.getBytes(), usage.getLeftBehind(), node.hasLostInTerm());
-});
+            NodeRow node = EntryBatch.parse(Family.NODE, scan.value(), NodeRow.parser());
+            UsageRow usage = rows.readOr(Family.USAGE, scan.key(), UsageRow.getDefaultInstance());
+            NodeInfo info = new NodeInfo(
+                    Keys.nodeOf(scan.key()),
+                    new UUID(node.getUuidHigh(), node.getUuidLow()),
+                    URI.create(node.getUrl()),
+                    node.getZone(),
+                    node.getWeight(),
+                    node.getIncarnation(),
+                    NodeState.valueOf(node.getState()));
+            return new Query.NodeUsage(
+                    info, usage.getCopies(), usage.getBytes(), usage.getLeftBehind(), node.hasLostInTerm());
+        });
     }
 
     private Query.Sessions sessions() {

@@ -1,9 +1,9 @@
 package flare.metadata.query;
 
-import flare.metadata.rows.BucketRows;
 import flare.metadata.HandlerTable;
 import flare.metadata.Query;
 import flare.metadata.codec.ValueCodec;
+import flare.metadata.rows.BucketRows;
 import flare.metadata.rows.EntryBatch;
 import flare.metadata.rows.Family;
 import flare.metadata.rows.Keys;
@@ -15,8 +15,6 @@ import flare.metadata.wire.BucketRow;
 import flare.metadata.wire.UploadIdRow;
 import flare.metadata.wire.UploadRow;
 import flare.model.BucketId;
-import flare.model.Fault;
-import flare.model.FlareException;
 import flare.model.ObjectInfo;
 import flare.model.ObjectKey;
 import flare.model.PartInfo;
@@ -174,13 +172,13 @@ final class UploadQueries {
      */
     private Optional<Long> expires(UploadIdRow row, long createdBefore) {
         BucketRow bucket = BucketRows.find(rows, new BucketId(row.getBucket()));
-if (bucket == null) {
+        if (bucket == null) {
             return Optional.of(0L);
         }
         if (row.getCreatedMillis() >= createdBefore) {
             return Optional.empty();
         }
-        
+
         boolean coveredByRule = lifecycles
                 .rules(bucket)
                 .flatMap(rules -> rules.rules()

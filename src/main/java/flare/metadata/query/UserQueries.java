@@ -1,6 +1,5 @@
 package flare.metadata.query;
 
-import flare.metadata.rows.MetaRows;
 import flare.metadata.HandlerTable;
 import flare.metadata.Query;
 import flare.metadata.codec.IdentityCodec;
@@ -9,9 +8,9 @@ import flare.metadata.rows.EntryBatch;
 import flare.metadata.rows.Family;
 import flare.metadata.rows.IdentityRows;
 import flare.metadata.rows.Keys;
+import flare.metadata.rows.MetaRows;
 import flare.metadata.rows.RowReader;
 import flare.metadata.rows.RowScan;
-import flare.metadata.wire.CountersRow;
 import flare.metadata.wire.GroupRow;
 import flare.metadata.wire.OriginRow;
 import flare.metadata.wire.PolicyRow;

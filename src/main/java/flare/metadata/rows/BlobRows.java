@@ -20,7 +20,8 @@ public final class BlobRows {
     }
 
     public static BlobRow row(RowReader rows, BlobId id) {
-        return rows.existing(Family.BLOB, Keys.blob(id), BlobRow.parser(), () -> "Blob " + id + " is referenced, but has no row");
+        return rows.existing(
+                Family.BLOB, Keys.blob(id), BlobRow.parser(), () -> "Blob " + id + " is referenced, but has no row");
     }
 
     public static BlobId blobOf(SliceRow slice) {

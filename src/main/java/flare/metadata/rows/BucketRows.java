@@ -1,41 +1,47 @@
 package flare.metadata.rows;
 
-import org.jspecify.annotations.Nullable;
-import flare.model.BucketId;
-import flare.metadata.wire.BucketRow;
 import flare.metadata.codec.ValueCodec;
+import flare.metadata.wire.BucketRow;
 import flare.metadata.wire.BucketRowOrBuilder;
+import flare.model.BucketId;
 import flare.model.BucketInfo.DocumentKind;
 import flare.model.BucketInfo.Versioning;
 import flare.model.Fault;
 import flare.model.FlareException;
 import flare.model.Quota;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /** Interprets the settings in a bucket's row. */
 public final class BucketRows {
 
     private BucketRows() {}
 
-public static @Nullable BucketRow find(RowReader rows, BucketId id) {
-return rows.read(Family.BUCKET, Keys.bucket(id), BucketRow.parser());
-}
+    public static @Nullable BucketRow find(RowReader rows, BucketId id) {
+        return rows.read(Family.BUCKET, Keys.bucket(id), BucketRow.parser());
+    }
 
-/** Returns the row of a bucket that was found in the name index. */
-public static BucketRow indexed(RowReader rows, BucketId id) {
-return rows.existing(Family.BUCKET, Keys.bucket(id), BucketRow.parser(), () -> "The name index refers to bucket " + id.value() + ", which has no row");
-}
+    /** Returns the row of a bucket that was found in the name index. */
+    public static BucketRow indexed(RowReader rows, BucketId id) {
+        return rows.existing(
+                Family.BUCKET,
+                Keys.bucket(id),
+                BucketRow.parser(),
+                () -> "The name index refers to bucket " + id.value() + ", which has no row");
+    }
 
-/** Returns the given row of a bucket. Fails if the bucket does not exist or is not ready. */
-public static <B extends BucketRowOrBuilder> B requireUsable(BucketId id, @Nullable B bucket) {
-if (bucket == null) { throw notFound(id); }
-requireReady(bucket);
-return bucket;
-}
+    /** Returns the given row of a bucket. Fails if the bucket does not exist or is not ready. */
+    public static <B extends BucketRowOrBuilder> B requireUsable(BucketId id, @Nullable B bucket) {
+        if (bucket == null) {
+            throw notFound(id);
+        }
+        requireReady(bucket);
+        return bucket;
+    }
 
-public static FlareException notFound(BucketId id) {
-return new FlareException(Fault.NO_SUCH_BUCKET, "The bucket with id " + id.value() + " does not exist");
-}
+    public static FlareException notFound(BucketId id) {
+        return new FlareException(Fault.NO_SUCH_BUCKET, "The bucket with id " + id.value() + " does not exist");
+    }
 
     /** Fails with BUCKET_NOT_READY while the bucket is an incomplete fork. */
     public static void requireReady(BucketRowOrBuilder bucket) {

@@ -19,7 +19,6 @@ import flare.model.change.SubscriptionId;
 import flare.model.target.Target;
 import flare.model.target.TargetName;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -196,7 +195,12 @@ public final class ChangeRows {
     /** Returns up to {@code limit} rows whose keys start with the prefix and follow the key {@code after}. */
     public <T> List<T> page(byte[] prefix, Optional<byte[]> after, int limit, Parser<T> parser) {
         byte[] from = after.map(Keys::after).orElse(prefix);
-return rows.list(Family.CHANGE, from, Keys.prefixEnd(prefix), limit, scan -> EntryBatch.parse(Family.CHANGE, scan.value(), parser));
+        return rows.list(
+                Family.CHANGE,
+                from,
+                Keys.prefixEnd(prefix),
+                limit,
+                scan -> EntryBatch.parse(Family.CHANGE, scan.value(), parser));
     }
 
     public <T> void forEach(byte[] prefix, Parser<T> parser, Consumer<T> action) {

@@ -2,8 +2,6 @@ package flare.metadata.rows;
 
 import flare.metadata.CopyStatus;
 import flare.metadata.wire.ChunkRow;
-import flare.metadata.wire.ClusterValue;
-import flare.metadata.wire.CountersRow;
 import flare.metadata.wire.SessionRowOrBuilder;
 import flare.model.ChunkId;
 import flare.model.NodeId;
@@ -26,21 +24,25 @@ public final class CopyRecords {
         return rows.get(Family.FREED, key) == null ? null : CopyStatus.FREED;
     }
 
-public static boolean isLocated(RowReader rows, NodeId node, ChunkId chunk) {
-ChunkRow row = rows.read(Family.CHUNK, Keys.chunk(chunk), ChunkRow.parser());
-return row != null && row.getNodesList().contains(node.value());
-}
+    public static boolean isLocated(RowReader rows, NodeId node, ChunkId chunk) {
+        ChunkRow row = rows.read(Family.CHUNK, Keys.chunk(chunk), ChunkRow.parser());
+        return row != null && row.getNodesList().contains(node.value());
+    }
 
     /**
      * Returns the cluster epoch. All sessions of earlier epochs have ended, even those missing from a restored backup.
      */
-private static int epoch(RowReader rows) { return MetaRows.cluster(rows).getEpoch(); }
+    private static int epoch(RowReader rows) {
+        return MetaRows.cluster(rows).getEpoch();
+    }
 
     /**
      * Returns the log index of the last restore. All sessions opened before it have ended. The epoch alone does not
      * show this, because restoring the same backup twice produces the same epoch.
      */
-private static long restoredAt(RowReader rows) { return MetaRows.counters(rows).getRestoredAt(); }
+    private static long restoredAt(RowReader rows) {
+        return MetaRows.counters(rows).getRestoredAt();
+    }
 
     /** Returns the copy's status. {@code session} is the row of the blob's session, or null if it has no row. */
     public static CopyStatus status(RowReader rows, @Nullable SessionRowOrBuilder session, NodeId node, ChunkId chunk) {

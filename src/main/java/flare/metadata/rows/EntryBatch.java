@@ -228,7 +228,8 @@ public final class EntryBatch implements RowReader, AutoCloseable {
     }
 
     public UsageRow.Builder usage(NodeId node) {
-        return usages.computeIfAbsent(node, id -> readOr(Family.USAGE, Keys.node(id), UsageRow.getDefaultInstance()).toBuilder());
+        return usages.computeIfAbsent(
+                node, id -> readOr(Family.USAGE, Keys.node(id), UsageRow.getDefaultInstance()).toBuilder());
     }
 
     /** Deletes the outcomes that sessions have acknowledged, and adds the cached rows to the batch. */

@@ -31,9 +31,13 @@ public final class Extents {
 
     private Extents() {}
 
-public static ExtentsRow read(RowReader rows, long version) {
-return rows.existing(Family.EXTENTS, Keys.number(version), ExtentsRow.parser(), () -> "Version " + version + " has no extents");
-}
+    public static ExtentsRow read(RowReader rows, long version) {
+        return rows.existing(
+                Family.EXTENTS,
+                Keys.number(version),
+                ExtentsRow.parser(),
+                () -> "Version " + version + " has no extents");
+    }
 
     /** Returns the extents in order. Must not be called for a row whose content is entirely inline. */
     public static List<Extent> of(ExtentsRow row) {

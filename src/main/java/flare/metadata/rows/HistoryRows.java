@@ -121,7 +121,11 @@ public final class HistoryRows {
     }
 
     public HistoryRecordRow record(long sequence) {
-        return rows.existing(Family.HISTORY, HistoryKeys.record(bucket, sequence), HistoryRecordRow.parser(), () -> "Record " + sequence + " of the history of " + state.getName() + " is missing");
+        return rows.existing(
+                Family.HISTORY,
+                HistoryKeys.record(bucket, sequence),
+                HistoryRecordRow.parser(),
+                () -> "Record " + sequence + " of the history of " + state.getName() + " is missing");
     }
 
     /** Visits the records from {@code from} (inclusive) to {@code to} (exclusive) with their sequence numbers. */

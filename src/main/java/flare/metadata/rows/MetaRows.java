@@ -1,12 +1,12 @@
 package flare.metadata.rows;
 
-import flare.metadata.wire.CountersRow;
 import flare.metadata.ProvisionalGap;
 import flare.metadata.Query;
 import flare.metadata.codec.EntryCodec;
 import flare.metadata.codec.KeyCodec;
 import flare.metadata.codec.ValueCodec;
 import flare.metadata.wire.ClusterValue;
+import flare.metadata.wire.CountersRow;
 import flare.metadata.wire.MasterKeysRow;
 import flare.metadata.wire.PositionRow;
 import flare.metadata.wire.TimeGapsRow;
@@ -29,19 +29,21 @@ public final class MetaRows {
         return Instant.ofEpochMilli(position(rows).getStampMillis());
     }
 
-public static PositionRow position(RowReader rows) {
-byte[] row = rows.get(Family.META, Keys.POSITION);
-return row == null ? PositionRow.getDefaultInstance() : EntryBatch.parse(Family.META, row, PositionRow.parser());
-}
+    public static PositionRow position(RowReader rows) {
+        byte[] row = rows.get(Family.META, Keys.POSITION);
+        return row == null
+                ? PositionRow.getDefaultInstance()
+                : EntryBatch.parse(Family.META, row, PositionRow.parser());
+    }
 
-public static CountersRow counters(RowReader rows) {
-return rows.readOr(Family.META, Keys.COUNTERS, CountersRow.getDefaultInstance());
-}
+    public static CountersRow counters(RowReader rows) {
+        return rows.readOr(Family.META, Keys.COUNTERS, CountersRow.getDefaultInstance());
+    }
 
-/** Returns the cluster's row, which is all zeros until the cluster is initialized. */
-public static ClusterValue cluster(RowReader rows) {
-return rows.readOr(Family.META, Keys.CLUSTER, ClusterValue.getDefaultInstance());
-}
+    /** Returns the cluster's row, which is all zeros until the cluster is initialized. */
+    public static ClusterValue cluster(RowReader rows) {
+        return rows.readOr(Family.META, Keys.CLUSTER, ClusterValue.getDefaultInstance());
+    }
 
     /** Returns the gaps that the state machine obeys. There are none below their feature level. */
     public static TimeGaps timeGaps(RowReader rows) {

@@ -1,10 +1,10 @@
 package flare.metadata.rows;
 
-import org.apache.ratis.thirdparty.com.google.protobuf.MessageLite;
-import java.util.function.Supplier;
-import java.util.function.Function;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.apache.ratis.thirdparty.com.google.protobuf.MessageLite;
 import org.apache.ratis.thirdparty.com.google.protobuf.Parser;
 import org.jspecify.annotations.Nullable;
 
@@ -22,33 +22,37 @@ public interface RowReader {
         return row == null ? null : EntryBatch.parse(family, row, parser);
     }
 
-/** Returns the decoded row, or {@code absent} if it does not exist. */
-@SuppressWarnings("unchecked")
-default <T extends MessageLite> T readOr(Family family, byte[] key, T absent) {
- T row = read(family, key, (Parser<T>) absent.getParserForType());
- return row == null ? absent : row;
-}
+    /** Returns the decoded row, or {@code absent} if it does not exist. */
+    @SuppressWarnings("unchecked")
+    default <T extends MessageLite> T readOr(Family family, byte[] key, T absent) {
+        T row = read(family, key, (Parser<T>) absent.getParserForType());
+        return row == null ? absent : row;
+    }
 
-/** Returns a row that must exist, or throws an IllegalStateException with the given message. */
-default <T> T existing(Family family, byte[] key, Parser<T> parser, Supplier<String> ifMissing) {
- T row = read(family, key, parser);
- if (row == null) { throw new IllegalStateException(ifMissing.get()); }
- return row;
-}
+    /** Returns a row that must exist, or throws an IllegalStateException with the given message. */
+    default <T> T existing(Family family, byte[] key, Parser<T> parser, Supplier<String> ifMissing) {
+        T row = read(family, key, parser);
+        if (row == null) {
+            throw new IllegalStateException(ifMissing.get());
+        }
+        return row;
+    }
 
-/** Converts the first {@code limit} rows of a {@link #scan}. */
-default <T> List<T> list(Family family, byte[] from, byte[] to, int limit, Function<RowScan, T> convert) {
- List<T> found = new ArrayList<>();
- try (RowScan scan = scan(family, from, to)) {
-  while (found.size() < limit && scan.next()) { found.add(convert.apply(scan)); }
- }
- return found;
-}
+    /** Converts the first {@code limit} rows of a {@link #scan}. */
+    default <T> List<T> list(Family family, byte[] from, byte[] to, int limit, Function<RowScan, T> convert) {
+        List<T> found = new ArrayList<>();
+        try (RowScan scan = scan(family, from, to)) {
+            while (found.size() < limit && scan.next()) {
+                found.add(convert.apply(scan));
+            }
+        }
+        return found;
+    }
 
-/** Converts all rows of a column family that is small enough to be held in memory. */
-default <T> List<T> list(Family family, Function<RowScan, T> convert) {
- return list(family, Keys.FIRST, Keys.LAST, Integer.MAX_VALUE, convert);
-}
+    /** Converts all rows of a column family that is small enough to be held in memory. */
+    default <T> List<T> list(Family family, Function<RowScan, T> convert) {
+        return list(family, Keys.FIRST, Keys.LAST, Integer.MAX_VALUE, convert);
+    }
 
     /** Returns the first row in the column family VERSION that has a prefix from {@link Keys#versions}, or null. */
     default byte @Nullable [] firstVersion(byte[] prefix) {

@@ -1,6 +1,5 @@
 package flare.metadata.rows;
 
-import flare.metadata.wire.BucketRow;
 import flare.metadata.wire.BucketRowOrBuilder;
 import flare.metadata.wire.ChangeLogRow;
 import flare.metadata.wire.UserRow;

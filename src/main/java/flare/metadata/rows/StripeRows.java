@@ -35,7 +35,11 @@ public final class StripeRows {
         int first = coding.firstOrdinal(shard.ordinal());
         do {
             ChunkId id = new ChunkId(shard.blob(), first + shards.size());
-            ChunkRow row = rows.existing(Family.CHUNK, Keys.chunk(id), ChunkRow.parser(), () -> "Chunk " + id + " has no row, although its stripe exists");
+            ChunkRow row = rows.existing(
+                    Family.CHUNK,
+                    Keys.chunk(id),
+                    ChunkRow.parser(),
+                    () -> "Chunk " + id + " has no row, although its stripe exists");
             shards.add(record(id, row));
         } while (continuesAfter(shards.get(shards.size() - 1)));
         return new Stripe(shards);

@@ -2,7 +2,6 @@ package flare.metadata.rows;
 
 import flare.metadata.codec.ValueCodec;
 import flare.metadata.wire.BucketRowOrBuilder;
-import flare.metadata.wire.ClusterValue;
 import flare.metadata.wire.ObjectRow;
 import flare.metadata.wire.WrappedKeyValue;
 import flare.model.BucketId;
@@ -14,7 +13,6 @@ import flare.model.VersionId;
 import flare.model.encryption.WrappedKey;
 import flare.model.replica.VersionOrder;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -106,10 +104,10 @@ public final class VersionRows {
 
     /** Returns up to {@link #MAX_SCANNED} older versions, newest first. */
     public List<ObjectRow> olderThan(BucketId bucket, ObjectKey key, long number) {
-        
+
         byte[] from = Keys.after(Keys.version(bucket, key.bytes(), number));
         byte[] to = Keys.prefixEnd(Keys.versions(bucket, key.bytes()));
-return rows.list(Family.VERSION, from, to, MAX_SCANNED, scan -> read(Family.VERSION, scan.value()));
+        return rows.list(Family.VERSION, from, to, MAX_SCANNED, scan -> read(Family.VERSION, scan.value()));
     }
 
     /** Visits the key's versions, newest first, up to the first one that is not newer than {@code version}. */

@@ -1,6 +1,5 @@
 package flare.metadata.state;
 
-import flare.metadata.rows.MetaRows;
 import flare.metadata.Command;
 import flare.metadata.FeatureLevel;
 import flare.metadata.HandlerTable;
@@ -11,10 +10,10 @@ import flare.metadata.rows.BucketRows;
 import flare.metadata.rows.EntryBatch;
 import flare.metadata.rows.Family;
 import flare.metadata.rows.Keys;
+import flare.metadata.rows.MetaRows;
 import flare.metadata.rows.SpaceTally;
 import flare.metadata.wire.BucketRow;
 import flare.metadata.wire.BucketRowOrBuilder;
-import flare.metadata.wire.ClusterValue;
 import flare.model.BucketId;
 import flare.model.BucketInfo.Versioning;
 import flare.model.BucketLock;
@@ -148,7 +147,9 @@ final class BucketCommands {
      * Returns the bucket's row. Fails with NO_SUCH_BUCKET if no bucket has this id, even if a new bucket has the same
      * name (invariant I5).
      */
-BucketRow.Builder get(BucketId id) { return BucketRows.requireUsable(id, batch.bucket(id)); }
+    BucketRow.Builder get(BucketId id) {
+        return BucketRows.requireUsable(id, batch.bucket(id));
+    }
 
     /** Rejects a plaintext object if the bucket encrypts by default, which may have been enabled during the upload. */
     static void requireEncrypted(BucketRowOrBuilder bucket, boolean encrypted) {

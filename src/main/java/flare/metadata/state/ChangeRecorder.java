@@ -1,17 +1,15 @@
 package flare.metadata.state;
 
-import flare.metadata.rows.MetaRows;
 import flare.metadata.FeatureLevel;
 import flare.metadata.codec.ChangeCodec;
 import flare.metadata.codec.ValueCodec;
 import flare.metadata.rows.ChangeRows;
 import flare.metadata.rows.EntryBatch;
 import flare.metadata.rows.Family;
-import flare.metadata.rows.Keys;
+import flare.metadata.rows.MetaRows;
 import flare.metadata.wire.BucketRowOrBuilder;
 import flare.metadata.wire.ChangeLogRow;
 import flare.metadata.wire.ChangeRow;
-import flare.metadata.wire.ClusterValue;
 import flare.metadata.wire.CountersRow;
 import flare.metadata.wire.ObjectRow;
 import flare.model.BucketId;
@@ -113,5 +111,7 @@ final class ChangeRecorder {
         return counters.getLastSequencer();
     }
 
-private static boolean supportsSequencers(ApplyContext entry) { return MetaRows.featureLevel(entry.batch()) >= FeatureLevel.TIME_SEQUENCERS; }
+    private static boolean supportsSequencers(ApplyContext entry) {
+        return MetaRows.featureLevel(entry.batch()) >= FeatureLevel.TIME_SEQUENCERS;
+    }
 }

@@ -9,7 +9,6 @@ import flare.metadata.codec.ValueCodec;
 import flare.metadata.rows.EntryBatch;
 import flare.metadata.rows.Family;
 import flare.metadata.rows.Keys;
-import flare.metadata.rows.RowScan;
 import flare.metadata.wire.ClusterValue;
 import flare.metadata.wire.NodeRow;
 import flare.metadata.wire.SessionRow;
@@ -120,13 +119,13 @@ final class ClusterCommands {
         return cluster;
     }
 
-private long countActiveNodes() {
-return nodes(batch).stream().filter(node -> is(node, NodeState.ACTIVE)).count();
-}
+    private long countActiveNodes() {
+        return nodes(batch).stream().filter(node -> is(node, NodeState.ACTIVE)).count();
+    }
 
-static List<NodeRow> nodes(EntryBatch batch) {
-return batch.list(Family.NODE, scan -> EntryBatch.parse(Family.NODE, scan.value(), NodeRow.parser()));
-}
+    static List<NodeRow> nodes(EntryBatch batch) {
+        return batch.list(Family.NODE, scan -> EntryBatch.parse(Family.NODE, scan.value(), NodeRow.parser()));
+    }
 
     /** Restarts the worker that adjusts copy counts if a new blob was written with an outdated copies setting. */
     void onBlobCreated(int wantedCopies) {
@@ -296,8 +295,8 @@ return batch.list(Family.NODE, scan -> EntryBatch.parse(Family.NODE, scan.value(
 
     private void requireFewLost(NodeId next) {
         List<NodeRow> nodes = nodes(batch);
-long members = nodes.stream().filter(node -> !isRemoved(node)).count();
-long lost = 1 + nodes.stream().filter(node -> is(node, NodeState.LOST)).count();
+        long members = nodes.stream().filter(node -> !isRemoved(node)).count();
+        long lost = 1 + nodes.stream().filter(node -> is(node, NodeState.LOST)).count();
         ApplyContext.require(
                 3 * lost <= members,
                 Fault.CONFLICT,

@@ -8,7 +8,6 @@ import flare.metadata.codec.ValueCodec;
 import flare.metadata.rows.EntryBatch;
 import flare.metadata.rows.Family;
 import flare.metadata.rows.Keys;
-import flare.metadata.rows.RowScan;
 import flare.metadata.wire.NodeRow;
 import flare.model.Fault;
 import flare.model.NodeState;
@@ -64,9 +63,11 @@ final class CodingCommands {
     private void requireNodes(Coding scheme, int zoneLimit) {
         Map<String, Integer> nodesByZone = new HashMap<>();
         for (NodeRow node : ClusterCommands.nodes(batch)) {
-                NodeState state = NodeState.valueOf(node.getState());
-                if (state != NodeState.REMOVED && state != NodeState.DRAINING) {
-                    nodesByZone.merge(node.getZone(), 1, Integer::sum); } }
+            NodeState state = NodeState.valueOf(node.getState());
+            if (state != NodeState.REMOVED && state != NodeState.DRAINING) {
+                nodesByZone.merge(node.getZone(), 1, Integer::sum);
+            }
+        }
         int nodes = nodesByZone.values().stream().mapToInt(count -> count).sum();
         ApplyContext.require(
                 nodes >= scheme.width(),

@@ -36,7 +36,13 @@ final class CopyRows {
         return blob;
     }
 
-ChunkRow chunk(ChunkId id) { return batch.existing(Family.CHUNK, Keys.chunk(id), ChunkRow.parser(), () -> "Chunk " + id + " has no row, although its blob has one"); }
+    ChunkRow chunk(ChunkId id) {
+        return batch.existing(
+                Family.CHUNK,
+                Keys.chunk(id),
+                ChunkRow.parser(),
+                () -> "Chunk " + id + " has no row, although its blob has one");
+    }
 
     byte[] pending(NodeId node, ChunkId chunk, long index) {
         byte[] key = Keys.copy(node, chunk);
@@ -49,7 +55,10 @@ ChunkRow chunk(ChunkId id) { return batch.existing(Family.CHUNK, Keys.chunk(id),
     }
 
     /** Returns the chunk's length, or 0 if the chunk has no row and its length is therefore unknown. */
-long length(ChunkId id) { return batch.readOr(Family.CHUNK, Keys.chunk(id), ChunkRow.getDefaultInstance()).getLength(); }
+    long length(ChunkId id) {
+        return batch.readOr(Family.CHUNK, Keys.chunk(id), ChunkRow.getDefaultInstance())
+                .getLength();
+    }
 
     void putFreed(NodeId node, ChunkId chunk, long index, long length) {
         long bytes = batch.space().isStarted() ? length : 0;

@@ -254,7 +254,13 @@ final class LifecycleCommands {
         return row != null && entry.lockTime(row).toEpochMilli() < recheck.millis();
     }
 
-private LifecycleRow row(BucketId bucket) { return batch.existing(Family.AGE, Keys.lifecycleState(bucket), LifecycleRow.parser(), () -> "Bucket " + bucket.value() + " has lifecycle rules but no lifecycle state row"); }
+    private LifecycleRow row(BucketId bucket) {
+        return batch.existing(
+                Family.AGE,
+                Keys.lifecycleState(bucket),
+                LifecycleRow.parser(),
+                () -> "Bucket " + bucket.value() + " has lifecycle rules but no lifecycle state row");
+    }
 
     private void put(BucketId bucket, LifecycleRow.Builder row) {
         batch.put(Family.AGE, Keys.lifecycleState(bucket), row.build());

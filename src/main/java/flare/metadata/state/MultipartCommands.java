@@ -155,7 +155,7 @@ final class MultipartCommands {
         objects.versions().checkHistoryLimit(bucket);
         if (bucket.hasQuota()) {
             PartRow old = batch.read(Family.PART, Keys.part(upload.id(), number), PartRow.parser());
-long replaced = old == null ? 0 : old.getInfo().getSize();
+            long replaced = old == null ? 0 : old.getInfo().getSize();
             BucketRows.checkQuota(bucket, bytes - replaced, 0);
         }
     }

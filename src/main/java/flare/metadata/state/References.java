@@ -1,8 +1,8 @@
 package flare.metadata.state;
 
-import flare.metadata.rows.Extents;
 import flare.metadata.codec.ValueCodec;
 import flare.metadata.rows.EntryBatch;
+import flare.metadata.rows.Extents;
 import flare.metadata.rows.Family;
 import flare.metadata.rows.Keys;
 import flare.metadata.rows.StoredBytes;
@@ -27,7 +27,9 @@ final class References {
         this.copies = new CopyRows(batch);
     }
 
-ExtentsRow extents(long version) { return Extents.read(batch, version); }
+    ExtentsRow extents(long version) {
+        return Extents.read(batch, version);
+    }
 
     void put(long version, ExtentsRow extents) {
         batch.put(Family.EXTENTS, Keys.number(version), extents);

@@ -1,13 +1,9 @@
 package flare.metadata.state;
 
 import flare.metadata.rows.MetaRows;
-import flare.metadata.codec.ValueCodec;
-import flare.metadata.rows.Family;
-import flare.metadata.rows.Keys;
 import flare.metadata.rows.RowReader;
 import flare.metadata.rows.VersionRows;
 import flare.metadata.wire.BucketRow;
-import flare.metadata.wire.ClusterValue;
 import flare.metadata.wire.ObjectRow;
 import flare.model.BucketId;
 import flare.model.ChangeStamps;

@@ -1,11 +1,11 @@
 package flare.object.service;
 
-import flare.metadata.Query.BucketPage;
 import flare.metadata.ChangeCommand;
 import flare.metadata.ChangeQuery;
 import flare.metadata.Command;
 import flare.metadata.CommitLimit;
 import flare.metadata.Query;
+import flare.metadata.Query.BucketPage;
 import flare.metadata.WorkerCursor;
 import flare.model.BucketId;
 import flare.model.BucketInfo;
@@ -111,8 +111,7 @@ public final class MetadataBucketService implements BucketService {
 
     @Override
     public CompletionStage<BucketPage> list(Set<String> owners, String prefix, String after, int limit) {
-        return Failures.converting(environment.metadata().read(new Query.ListBuckets(owners, prefix, after, limit)))
-                ;
+        return Failures.converting(environment.metadata().read(new Query.ListBuckets(owners, prefix, after, limit)));
     }
 
     @Override

@@ -1,10 +1,10 @@
 package flare.object.service;
 
-import flare.metadata.Query.UploadPage;
-import flare.metadata.Query.PartPage;
 import flare.metadata.Command;
 import flare.metadata.CommitLimit;
 import flare.metadata.Query;
+import flare.metadata.Query.PartPage;
+import flare.metadata.Query.UploadPage;
 import flare.model.Fault;
 import flare.model.FlareException;
 import flare.model.ObjectExtras;
@@ -149,19 +149,17 @@ final class StreamingMultipartService implements MultipartService {
 
     @Override
     public CompletionStage<PartPage> parts(UploadRef upload, int after, int limit) {
-        return read(new Query.ListParts(upload, after, limit))
-                ;
+        return read(new Query.ListParts(upload, after, limit));
     }
 
     @Override
     public CompletionStage<UploadPage> uploads(UploadsRequest request) {
         return read(new Query.ListUploads(
-                        request.bucket(),
-                        request.prefix(),
-                        request.delimiter(),
-                        new Query.UploadsMarker(request.keyMarker(), request.uploadMarker()),
-                        request.limit()))
-                ;
+                request.bucket(),
+                request.prefix(),
+                request.delimiter(),
+                new Query.UploadsMarker(request.keyMarker(), request.uploadMarker()),
+                request.limit()));
     }
 
     private <T> CompletionStage<T> read(Query<T> query) {

@@ -1,12 +1,12 @@
 package flare.object.service;
 
-import flare.metadata.Query.VersionPage;
-import flare.metadata.Query.ObjectPage;
-import flare.metadata.Query.ObjectParts;
 import flare.data.DataNode;
 import flare.metadata.Command;
 import flare.metadata.CommitLimit;
 import flare.metadata.Query;
+import flare.metadata.Query.ObjectPage;
+import flare.metadata.Query.ObjectParts;
+import flare.metadata.Query.VersionPage;
 import flare.model.BucketId;
 import flare.model.BucketRef;
 import flare.model.ByteRange;
@@ -111,11 +111,10 @@ public final class StreamingObjectService implements ObjectService {
     @Override
     public CompletionStage<ObjectParts> parts(VersionRef object, int after, int limit) {
         return Failures.converting(buckets.with(
-                        object.bucket(),
-                        id -> environment
-                                .metadata()
-                                .read(new Query.ListObjectParts(id, object.key(), object.version(), after, limit))))
-                ;
+                object.bucket(),
+                id -> environment
+                        .metadata()
+                        .read(new Query.ListObjectParts(id, object.key(), object.version(), after, limit))));
     }
 
     @Override
@@ -197,9 +196,8 @@ public final class StreamingObjectService implements ObjectService {
                         id -> environment
                                 .metadata()
                                 .read(new Query.ListVersions(id, request.prefix(), request.delimiter(), after, limit))))
-                .thenApply(page -> request.limit() == 0
-                        ? new VersionPage(List.of(), List.of(), Optional.empty())
-                        : page);
+                .thenApply(
+                        page -> request.limit() == 0 ? new VersionPage(List.of(), List.of(), Optional.empty()) : page);
     }
 
     /** Returns the multipart service, which shares this service's upload limits. */
@@ -259,11 +257,10 @@ public final class StreamingObjectService implements ObjectService {
                     .thenApply(page -> new ObjectPage(List.of(), List.of(), Optional.empty()));
         }
         return Failures.converting(buckets.with(
-                        request.bucket(),
-                        id -> environment
-                                .metadata()
-                                .read(new Query.ListObjects(
-                                        id, request.prefix(), request.delimiter(), request.after(), request.limit()))))
-                ;
+                request.bucket(),
+                id -> environment
+                        .metadata()
+                        .read(new Query.ListObjects(
+                                id, request.prefix(), request.delimiter(), request.after(), request.limit()))));
     }
 }

@@ -1,11 +1,11 @@
 package flare.s3.authz;
 
-import flare.metadata.Query.BucketPage;
 import flare.auth.policy.AccessRequest;
 import flare.auth.policy.Caller;
 import flare.auth.policy.PolicyEvaluator;
 import flare.auth.policy.PolicyEvaluator.Decision;
 import flare.auth.policy.RequestContext;
+import flare.metadata.Query.BucketPage;
 import flare.model.BucketInfo;
 import flare.model.BucketName;
 import flare.object.BucketService;

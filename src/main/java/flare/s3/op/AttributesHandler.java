@@ -1,8 +1,8 @@
 package flare.s3.op;
 
-import flare.metadata.Query.ObjectParts;
 import flare.http.Headers;
 import flare.http.HttpDate;
+import flare.metadata.Query.ObjectParts;
 import flare.model.Fault;
 import flare.model.FlareException;
 import flare.model.ObjectInfo;

@@ -1,8 +1,8 @@
 package flare.s3.op;
 
-import flare.metadata.Query.ObjectPage;
 import flare.config.HttpSettings;
 import flare.http.RawTarget;
+import flare.metadata.Query.ObjectPage;
 import flare.model.BucketInfo;
 import flare.model.BucketRef;
 import flare.model.ObjectInfo;

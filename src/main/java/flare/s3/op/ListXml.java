@@ -1,7 +1,7 @@
 package flare.s3.op;
 
-import flare.metadata.Query.VersionPage;
 import flare.metadata.Query.ObjectPage;
+import flare.metadata.Query.VersionPage;
 import flare.model.ObjectInfo;
 import flare.s3.route.StorageClass;
 import flare.s3.wire.Owners;

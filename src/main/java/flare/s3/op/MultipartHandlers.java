@@ -1,10 +1,10 @@
 package flare.s3.op;
 
-import flare.metadata.Query.PartPage;
 import flare.config.Settings;
 import flare.http.Conditions;
 import flare.http.Headers;
 import flare.http.RawTarget;
+import flare.metadata.Query.PartPage;
 import flare.model.BucketRef;
 import flare.model.Checksum;
 import flare.model.ChecksumAlgorithm;

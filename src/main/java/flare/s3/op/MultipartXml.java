@@ -1,15 +1,14 @@
 package flare.s3.op;
 
-import flare.metadata.Query.UploadsMarker;
-import flare.metadata.Query.UploadPage;
 import flare.metadata.Query.PartPage;
+import flare.metadata.Query.UploadPage;
+import flare.metadata.Query.UploadsMarker;
 import flare.model.BucketName;
 import flare.model.ObjectInfo;
 import flare.model.ObjectKey;
 import flare.model.PartInfo;
 import flare.model.UploadId;
 import flare.model.UploadInfo;
-import flare.object.MultipartService;
 import flare.s3.route.StorageClass;
 import flare.s3.wire.Owners;
 import flare.s3.wire.Owners.Owner;
@@ -111,8 +110,7 @@ final class MultipartXml {
             UploadsMarker next = page.next().orElseGet(() -> lastMarkers(page));
             out.key("NextKeyMarker", encode.apply(new String(next.key(), StandardCharsets.UTF_8)));
             out.element(
-                    "NextUploadIdMarker",
-                    next.upload().map(UploadId::toString).orElse(""));
+                    "NextUploadIdMarker", next.upload().map(UploadId::toString).orElse(""));
             out.element("Prefix", encode.apply(query.prefix()));
             if (!query.delimiter().isEmpty()) {
                 out.element("Delimiter", encode.apply(query.delimiter()));

@@ -1,13 +1,13 @@
 package flare.s3.op;
 
-import flare.metadata.Query.VersionPage;
-import flare.metadata.Query.ObjectPage;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import flare.http.Headers;
 import flare.http.HttpDate;
 import flare.http.RawTarget;
+import flare.metadata.Query.ObjectPage;
+import flare.metadata.Query.VersionPage;
 import flare.model.BucketName;
 import flare.model.BucketRef;
 import flare.model.Fault;
