@@ -4,6 +4,7 @@ import flare.metadata.backup.BackupSource;
 import flare.model.BucketId;
 import flare.model.Cause;
 import flare.model.ChunkId;
+import flare.model.layout.ChunkRecord;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -56,6 +57,13 @@ public interface Metadata {
     /** Like {@link #readStale}, but may read from the disk on the caller's thread, which saves two thread switches. */
     default <R> CompletionStage<R> readStaleBlocking(Query<R> query) {
         return readStale(query);
+    }
+
+    /** Reads the record of one chunk. */
+    default CompletionStage<Optional<ChunkRecord>> findChunk(ChunkId id) {
+        return read(new Query.ListChunks(id.blob(), id.ordinal(), 1))
+                .thenApply(page ->
+                        page.stream().filter(chunk -> chunk.id().equals(id)).findFirst());
     }
 
     /** Returns true if the bucket has a change log in this process's state, which may be stale. It never blocks. */

@@ -9,6 +9,7 @@ import flare.model.CanonicalId;
 import flare.model.ChunkId;
 import flare.model.NodeId;
 import flare.model.NodeInfo;
+import flare.model.NodeState;
 import flare.model.ObjectInfo;
 import flare.model.ObjectKey;
 import flare.model.ObjectPart;
@@ -39,10 +40,12 @@ import flare.model.user.UserName;
 import java.net.URI;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * A read of the replicated state, with result type {@code R}. Each query runs on a single snapshot.
@@ -520,7 +523,16 @@ public sealed interface Query<R> {
      *     disk
      * @param timedOut true if the node is LOST only because it did not respond, so that {@link Command.ReturnNode} applies
      */
-    record NodeUsage(NodeInfo node, long copies, long bytes, long leftBehind, boolean timedOut) {}
+    record NodeUsage(NodeInfo node, long copies, long bytes, long leftBehind, boolean timedOut) {
+
+        /** Returns the LOST nodes that still have copies, in a set that the caller may change. */
+        public static Set<NodeId> lostWithCopies(List<NodeUsage> usages) {
+            return usages.stream()
+                    .filter(usage -> usage.node().state() == NodeState.LOST && usage.copies() > 0)
+                    .map(usage -> usage.node().id())
+                    .collect(Collectors.toCollection(HashSet::new));
+        }
+    }
 
     /**
      * A live session.

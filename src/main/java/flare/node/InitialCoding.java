@@ -135,8 +135,7 @@ final class InitialCoding {
      */
     private boolean areNodesProbed(boolean newCluster) {
         return (repair.hasRegisteredNodes() || !newCluster)
-                && metadata.read(new Query.ListNodes()).stream()
-                        .map(Query.NodeUsage::node)
+                && metadata.nodes().stream()
                         .filter(node -> node.state() == NodeState.ACTIVE)
                         .allMatch(node -> nodes.map()
                                 .find(node.id())

@@ -5,10 +5,18 @@ import flare.metadata.Command;
 import flare.metadata.Metadata;
 import flare.metadata.Query;
 import flare.metadata.StoreFlag;
+import flare.model.ChunkId;
 import flare.model.Fault;
 import flare.model.FlareException;
+import flare.model.NodeId;
+import flare.model.NodeInfo;
+import flare.model.NodeState;
+import flare.model.layout.ChunkRecord;
 import flare.model.text.Durations;
 import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -63,6 +71,26 @@ public final class BlockingMetadata {
 
     public boolean isSet(StoreFlag flag) {
         return flag.isSet(this::read);
+    }
+
+    public Optional<ChunkRecord> findChunk(ChunkId id) {
+        return await(metadata.findChunk(id));
+    }
+
+    public List<NodeInfo> nodes() {
+        return read(new Query.ListNodes()).stream().map(Query.NodeUsage::node).toList();
+    }
+
+    /** Returns the nodes that are in one of the states. */
+    public List<NodeId> nodesIn(NodeState... states) {
+        return nodes().stream()
+                .filter(node -> List.of(states).contains(node.state()))
+                .map(NodeInfo::id)
+                .toList();
+    }
+
+    public Set<NodeId> lostNodesWithCopies() {
+        return Query.NodeUsage.lostWithCopies(read(new Query.ListNodes()));
     }
 
     /** Returns the log index of the last command applied by this process. */

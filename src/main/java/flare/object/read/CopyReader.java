@@ -6,7 +6,6 @@ import flare.data.DataNode;
 import flare.data.DataNode.CopyContent;
 import flare.data.DataNodeException;
 import flare.data.DataNodeException.Kind;
-import flare.metadata.Query;
 import flare.model.ByteRange;
 import flare.model.ChunkId;
 import flare.model.FlareException;
@@ -85,11 +84,8 @@ final class CopyReader {
     CompletionStage<List<NodeId>> locate(ChunkId chunk) {
         return environment
                 .metadata()
-                .read(new Query.ListChunks(chunk.blob(), chunk.ordinal(), 1))
-                .thenApply(found -> found.stream()
-                        .filter(record -> record.id().equals(chunk))
-                        .flatMap(record -> record.nodes().stream())
-                        .toList());
+                .findChunk(chunk)
+                .thenApply(found -> found.map(ChunkRecord::nodes).orElse(List.of()));
     }
 
     /** Opens a copy. Fails with the node's {@link DataNodeException}, or CORRUPT if it does not match the record. */

@@ -69,11 +69,8 @@ public final class FailedReads {
     private CompletionStage<Boolean> isResolved(ChunkId id) {
         return environment
                 .metadata()
-                .read(new Query.ListChunks(id.blob(), id.ordinal(), 1))
-                .thenCompose(page -> page.stream()
-                        .filter(chunk -> chunk.id().equals(id))
-                        .findFirst()
-                        .map(chunk -> atLeast(
+                .findChunk(id)
+                .thenCompose(found -> found.map(chunk -> atLeast(
                                 1,
                                 Stream.of(
                                         hasGoodCopy(chunk),

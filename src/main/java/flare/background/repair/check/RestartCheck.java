@@ -13,7 +13,6 @@ import flare.metadata.Command;
 import flare.metadata.Query;
 import flare.metadata.WorkerCursor;
 import flare.model.NodeId;
-import flare.model.NodeState;
 import flare.model.text.Plurals;
 import java.time.Duration;
 import java.util.HashMap;
@@ -129,8 +128,7 @@ public final class RestartCheck implements Worker {
     private boolean isRepairPending() {
         return metadata.isPaused(WorkerCursor.RECLAIM)
                 || !metadata.read(new Query.ListRepairs(Optional.empty(), 1)).isEmpty()
-                || metadata.read(new Query.ListNodes()).stream()
-                        .anyMatch(usage -> usage.node().state() == NodeState.LOST && usage.copies() > 0);
+                || !metadata.lostNodesWithCopies().isEmpty();
     }
 
     /** Returns the nodes that have restarted since their last complete check, except those that are in backoff. */

@@ -7,7 +7,6 @@ import flare.metadata.CopyStatus;
 import flare.metadata.Query;
 import flare.model.ChunkId;
 import flare.model.NodeId;
-import flare.model.NodeInfo;
 import flare.model.NodeState;
 import flare.model.layout.ChunkRecord;
 import java.util.ArrayList;
@@ -19,7 +18,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -53,11 +51,7 @@ public final class BadCopyHandler {
     public record Result(ChunkId chunk, ScrubPass found, boolean unreadable) {}
 
     public Set<NodeId> lostNodes() {
-        return metadata.read(new Query.ListNodes()).stream()
-                .map(Query.NodeUsage::node)
-                .filter(node -> node.state() == NodeState.LOST)
-                .map(NodeInfo::id)
-                .collect(Collectors.toSet());
+        return new HashSet<>(metadata.nodesIn(NodeState.LOST));
     }
 
     /** Verifies the chunks' copies and drops bad ones. Copies on {@code lost} nodes are left to healing. */
@@ -262,10 +256,7 @@ public final class BadCopyHandler {
 
     /** Returns the current records of those chunks that still exist. */
     public List<ChunkRecord> lookUp(List<ChunkId> chunks) {
-        return chunks.stream()
-                .flatMap(id -> metadata.read(new Query.ListChunks(id.blob(), id.ordinal(), 1)).stream()
-                        .filter(record -> record.id().equals(id)))
-                .toList();
+        return chunks.stream().flatMap(id -> metadata.findChunk(id).stream()).toList();
     }
 
     public boolean isLocated(ChunkId chunk, NodeId node) {

@@ -7,7 +7,6 @@ import flare.metadata.CopyStatus;
 import flare.metadata.Query;
 import flare.model.ChunkId;
 import flare.model.NodeId;
-import flare.model.NodeInfo;
 import flare.model.NodeState;
 import flare.model.layout.ChunkRecord;
 import java.util.ArrayList;
@@ -38,7 +37,7 @@ final class CopyRecovery {
         if (chunks.isEmpty()) {
             return found;
         }
-        List<NodeId> nodes = listServingNodes();
+        List<NodeId> nodes = metadata.nodesIn(NodeState.ACTIVE, NodeState.DRAINING);
         cancelDeletions(chunks, nodes);
         // No other status qualifies: the chunk may have been deleted, or a transfer or deletion may be in flight.
         for (CopyStatus status : List.of(CopyStatus.LOCATED, CopyStatus.UNLOCATED)) {
@@ -62,7 +61,7 @@ final class CopyRecovery {
 
     /** Returns the chunks that have a good copy on a node outside their record. Does not search the trash. */
     List<ChunkId> findWithUnrecordedCopy(List<ChunkRecord> chunks) {
-        List<NodeId> nodes = listServingNodes();
+        List<NodeId> nodes = metadata.nodesIn(NodeState.ACTIVE, NodeState.DRAINING);
         List<ChunkRecord> unrecorded = chunks.stream()
                 .map(chunk -> chunk.withNodes(nodes.stream()
                         .filter(node -> !chunk.nodes().contains(node))
@@ -71,14 +70,6 @@ final class CopyRecovery {
         return verifier.verify(unrecorded).entrySet().stream()
                 .filter(chunk -> chunk.getValue().containsValue(Verdict.GOOD))
                 .map(Map.Entry::getKey)
-                .toList();
-    }
-
-    private List<NodeId> listServingNodes() {
-        return metadata.read(new Query.ListNodes()).stream()
-                .map(Query.NodeUsage::node)
-                .filter(node -> node.state() == NodeState.ACTIVE || node.state() == NodeState.DRAINING)
-                .map(NodeInfo::id)
                 .toList();
     }
 

@@ -20,7 +20,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.LongSupplier;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -92,7 +91,7 @@ final class Evacuation {
     Moved step(List<Query.NodeUsage> usages, HealTargets targets, boolean trimming) {
         Map<NodeId, NodeInfo> nodes = HealWorker.nodes(usages);
         Set<NodeId> lostBefore = lost;
-        lost = lost(usages);
+        lost = Query.NodeUsage.lostWithCopies(usages);
         boolean any = usages.stream().anyMatch(usage -> isLeaving(usage.node()) && usage.copies() > 0);
         if (!any) {
             obstacle = "";
@@ -138,13 +137,6 @@ final class Evacuation {
             });
         }
         saved.reached(after, Map.of());
-    }
-
-    private static Set<NodeId> lost(List<Query.NodeUsage> usages) {
-        return usages.stream()
-                .filter(usage -> usage.copies() > 0 && is(usage.node(), NodeState.LOST))
-                .map(usage -> usage.node().id())
-                .collect(Collectors.toSet());
     }
 
     /** Returns true during the scan for chunks with only one remaining copy. */

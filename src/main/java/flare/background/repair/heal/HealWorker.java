@@ -220,13 +220,7 @@ public final class HealWorker implements Worker {
     }
 
     private Copier.Settled resolve(Query.PendingCopy row, @Nullable NodeInfo node, HealTargets targets) {
-        Optional<ChunkRecord> chunk =
-                metadata
-                        .read(new Query.ListChunks(
-                                row.chunk().blob(), row.chunk().ordinal(), 1))
-                        .stream()
-                        .filter(record -> record.id().equals(row.chunk()))
-                        .findFirst();
+        Optional<ChunkRecord> chunk = metadata.findChunk(row.chunk());
         if (chunk.isEmpty() || node == null || node.state() == NodeState.LOST) {
             return copier.abandon(row.chunk(), row.node(), row.index());
         }
@@ -245,10 +239,7 @@ public final class HealWorker implements Worker {
      * likely an operator error or a network failure than failed disks. Nodes whose disks were replaced do not count.
      */
     private boolean tooManyLost(List<Query.NodeUsage> usages) {
-        Set<NodeId> lostNodes = usages.stream()
-                .filter(usage -> usage.node().state() == NodeState.LOST && usage.copies() > 0)
-                .map(usage -> usage.node().id())
-                .collect(Collectors.toCollection(HashSet::new));
+        Set<NodeId> lostNodes = Query.NodeUsage.lostWithCopies(usages);
         if (!lostNodes.isEmpty()) {
             lostNodes.removeAll(metadata.read(new Query.GetWorker(WorkerCursor.REPLACED_DISKS))
                     .cursor()

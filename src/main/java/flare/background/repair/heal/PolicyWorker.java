@@ -5,7 +5,6 @@ import flare.background.worker.Worker;
 import flare.metadata.Command;
 import flare.metadata.Query;
 import flare.metadata.WorkerCursor;
-import flare.model.BlobId;
 import flare.model.ChunkId;
 import flare.model.layout.ChunkRecord;
 import java.time.Duration;
@@ -81,12 +80,7 @@ public final class PolicyWorker implements Worker {
     }
 
     private static Optional<ChunkId> position(WorkerCursor cursor) {
-        if (cursor.position().isEmpty()) {
-            return Optional.empty();
-        }
-        int slash = cursor.position().indexOf('/');
-        BlobId blob = BlobId.parse(cursor.position().substring(0, slash));
-        return Optional.of(new ChunkId(blob, Integer.parseInt(cursor.position().substring(slash + 1))));
+        return cursor.position().isEmpty() ? Optional.empty() : Optional.of(ChunkId.parse(cursor.position()));
     }
 
     @Override

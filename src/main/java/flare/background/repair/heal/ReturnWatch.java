@@ -69,10 +69,7 @@ public final class ReturnWatch implements Worker {
 
     @Override
     public Step step() {
-        List<NodeId> active = metadata.read(new Query.ListNodes()).stream()
-                .filter(usage -> usage.node().state() == NodeState.ACTIVE)
-                .map(usage -> usage.node().id())
-                .toList();
+        List<NodeId> active = metadata.nodesIn(NodeState.ACTIVE);
         Query.WorkerState stored = metadata.read(new Query.GetWorker(NAME));
         Set<String> before = away(stored);
         Set<String> away = new TreeSet<>();

@@ -142,8 +142,7 @@ public final class DiskReplacements {
                 || successor.space().directory().isEmpty()) {
             return false;
         }
-        List<NodeInfo> onMachine = metadata.read(new Query.ListNodes()).stream()
-                .map(Query.NodeUsage::node)
+        List<NodeInfo> onMachine = metadata.nodes().stream()
                 .filter(other -> Machine.of(other.url()).equals(Machine.of(node.url())))
                 .toList();
         return onMachine.stream()

@@ -54,8 +54,7 @@ public final class FormerNodeDrain {
             return former.isEmpty();
         }
         // Repair stops if too large a share of the nodes is lost, and each removal raises that share.
-        boolean mayRemove =
-                all.stream().noneMatch(usage -> usage.node().state() == NodeState.LOST && usage.copies() > 0);
+        boolean mayRemove = Query.NodeUsage.lostWithCopies(all).isEmpty();
         for (Query.NodeUsage usage : former) {
             NodeId node = usage.node().id();
             if (usage.node().state() == NodeState.ACTIVE) {

@@ -222,10 +222,13 @@ public final class NodeSync implements Worker {
     }
 
     private @Nullable NodeInfo add(UUID uuid, Response response, double weight) {
-        String zone = DefaultZone.of(response.url(), nodes());
+        String zone = DefaultZone.of(response.url(), metadata.nodes());
         NodeId id = metadata.submit(new Command.AddNode(uuid, response.url(), zone, weight));
         changes++;
-        return nodes().stream().filter(node -> node.id().equals(id)).findFirst().orElse(null);
+        return metadata.nodes().stream()
+                .filter(node -> node.id().equals(id))
+                .findFirst()
+                .orElse(null);
     }
 
     private double defaultWeight(UUID added, Collection<NodeInfo> existing, Collection<List<Response>> responses) {
@@ -238,12 +241,6 @@ public final class NodeSync implements Worker {
         DiskSizes sizes = new DiskSizes();
         responses.forEach(ofNode -> sizes.add(ofNode.get(0).health()));
         return DefaultWeight.bySize(added, List.copyOf(existing), sizes);
-    }
-
-    private List<NodeInfo> nodes() {
-        return metadata.read(new Query.ListNodes()).stream()
-                .map(Query.NodeUsage::node)
-                .toList();
     }
 
     private void update(NodeInfo node, Response response) {
@@ -273,7 +270,7 @@ public final class NodeSync implements Worker {
      * version, and placement could put all copies of a chunk on its machine.
      */
     private void assignZones() {
-        List<NodeInfo> nodes = nodes();
+        List<NodeInfo> nodes = metadata.nodes();
         for (NodeInfo node : nodes) {
             String zone =
                     node.zone().isEmpty() && node.state() != NodeState.REMOVED ? DefaultZone.of(node.url(), nodes) : "";
@@ -309,7 +306,7 @@ public final class NodeSync implements Worker {
                 "restored disk: the node started with incarnation " + response.incarnation() + ", but incarnation "
                         + node.incarnation() + " was already recorded");
         // Read the node's state again, because an operator may have changed it while the nodes were being probed.
-        NodeState state = nodes().stream()
+        NodeState state = metadata.nodes().stream()
                 .filter(now -> now.id().equals(node.id()))
                 .map(NodeInfo::state)
                 .findFirst()

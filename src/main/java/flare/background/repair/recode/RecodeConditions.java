@@ -124,7 +124,7 @@ public final class RecodeConditions {
 
     private boolean isRepairBusy() {
         boolean hasWork = metadata.read(new Query.GetCounts()).repairs() > 0
-                || !lostNodesWithCopies().isEmpty();
+                || !metadata.lostNodesWithCopies().isEmpty();
         long now = nanoTime.getAsLong();
         long before = lastRepaired;
         lastRepaired = repaired.getAsLong();
@@ -137,13 +137,6 @@ public final class RecodeConditions {
         }
         return now - repairActiveNanos.getAsLong()
                 < STUCK_INTERVALS * settings.interval().toNanos();
-    }
-
-    private Set<NodeId> lostNodesWithCopies() {
-        return metadata.read(new Query.ListNodes()).stream()
-                .filter(usage -> usage.node().state() == NodeState.LOST && usage.copies() > 0)
-                .map(usage -> usage.node().id())
-                .collect(Collectors.toSet());
     }
 
     private boolean canWrite(ClusterSettings cluster, List<NodeView> targets) {
@@ -177,7 +170,7 @@ public final class RecodeConditions {
                 .filter(slice -> !slice.latest().equals(slice.blob()))
                 .map(Query.ScannedSlice::latest)
                 .collect(Collectors.toSet());
-        Set<NodeId> lost = successors.isEmpty() ? Set.of() : lostNodesWithCopies();
+        Set<NodeId> lost = successors.isEmpty() ? Set.of() : metadata.lostNodesWithCopies();
         return successors.stream().filter(blob -> isBeyondRepair(blob, lost)).collect(Collectors.toSet());
     }
 
@@ -197,7 +190,7 @@ public final class RecodeConditions {
 
     /** Returns true if healthy nodes hold all copies or shards of the blob. */
     boolean isComplete(BlobId blob, ClusterSettings cluster) {
-        Set<NodeId> lost = lostNodesWithCopies();
+        Set<NodeId> lost = metadata.lostNodesWithCopies();
         // Require healthy nodes, because a dead node is marked LOST only after a delay. By then, the old blob could
         // have been deleted.
         Set<NodeId> healthy = nodes.get().stream()
