@@ -116,19 +116,17 @@ public final class ChunkUsers {
 
     private void collectVersions(Family family, BucketRow bucket, Set<Long> versions) {
         byte[] from = Keys.bucket(new BucketId(bucket.getId()));
-        try (RowScan scan = rows.scan(family, from, Keys.prefixEnd(from))) {
-            while (scan.next()) {
-                ObjectRow row = EntryBatch.parse(family, scan.value(), ObjectRow.parser());
-                if (versions.contains(row.getVersion())) {
-                    byte[] key = family == Family.OBJECT ? Keys.keyOfObject(scan.key()) : Keys.keyOfVersion(scan.key());
-                    found.add(new Referent.Version(
-                            new BucketName(bucket.getName()),
-                            ObjectKey.of(key),
-                            ValueCodec.id(row),
-                            family == Family.OBJECT));
-                }
+        rows.forEach(family, from, Keys.prefixEnd(from), scan -> {
+            ObjectRow row = EntryBatch.parse(family, scan.value(), ObjectRow.parser());
+            if (versions.contains(row.getVersion())) {
+                byte[] key = family == Family.OBJECT ? Keys.keyOfObject(scan.key()) : Keys.keyOfVersion(scan.key());
+                found.add(new Referent.Version(
+                        new BucketName(bucket.getName()),
+                        ObjectKey.of(key),
+                        ValueCodec.id(row),
+                        family == Family.OBJECT));
             }
-        }
+        });
     }
 
     private void collectRecords(HistoryRow history, Set<Long> versions) {

@@ -37,11 +37,8 @@ final class FsckChanges {
     }
 
     void check() {
-        try (RowScan scan = reader.scan(Family.BUCKET, Keys.FIRST, Keys.LAST)) {
-            while (scan.next()) {
-                checkBucket(EntryBatch.parse(Family.BUCKET, scan.value(), BucketRow.parser()));
-            }
-        }
+        reader.forEach(
+                Family.BUCKET, scan -> checkBucket(EntryBatch.parse(Family.BUCKET, scan.value(), BucketRow.parser())));
         rows.forEach(ChangeRows.LOGS, ChangeLogRow.parser(), this::checkLog);
         rows.forEach(ChangeRows.SUBSCRIPTIONS, SubscriptionRow.parser(), this::checkSubscription);
         new FsckPairOwners(reader, findings).check();

@@ -310,12 +310,10 @@ final class FsckCopies {
     }
 
     private void queues(CountersRow counters) {
-        try (RowScan scan = rows.scan(Family.REPAIR, Keys.FIRST, Keys.LAST)) {
-            while (scan.next()) {
-                findings.row();
-                queued(scan.key());
-            }
-        }
+        rows.forEach(Family.REPAIR, scan -> {
+            findings.row();
+            queued(scan.key());
+        });
         findings.compare(
                 "length of the repair queue",
                 counters.getRepairs(),

@@ -6,7 +6,6 @@ import flare.metadata.rows.HistoryKeys;
 import flare.metadata.rows.HistoryRows;
 import flare.metadata.rows.Keys;
 import flare.metadata.rows.RowReader;
-import flare.metadata.rows.RowScan;
 import flare.metadata.wire.BucketRow;
 import flare.metadata.wire.ExtentsRow;
 import flare.metadata.wire.HistoryRecordRow;
@@ -88,17 +87,15 @@ final class FsckHistory {
 
     /** The repair deletes the rows of a lost history, because a new history of the bucket would read them as its own. */
     private void checkOrphans() {
-        try (RowScan scan = rows.scan(Family.HISTORY, Keys.number(1), Keys.LAST)) {
-            while (scan.next()) {
-                byte[] key = scan.key();
-                long bucket = ByteBuffer.wrap(key).getLong();
-                if (HistoryRows.find(rows, bucket) == null) {
-                    findings.problem(
-                            "a row belongs to the missing history of the bucket with id " + bucket,
-                            batch -> batch.delete(Family.HISTORY, key));
-                }
+        rows.forEach(Family.HISTORY, Keys.number(1), Keys.LAST, scan -> {
+            byte[] key = scan.key();
+            long bucket = ByteBuffer.wrap(key).getLong();
+            if (HistoryRows.find(rows, bucket) == null) {
+                findings.problem(
+                        "a row belongs to the missing history of the bucket with id " + bucket,
+                        batch -> batch.delete(Family.HISTORY, key));
             }
-        }
+        });
     }
 
     private void checkState(HistoryRow state) {
@@ -192,20 +189,18 @@ final class FsckHistory {
 
     private void checkIndex(HistoryRow state) {
         byte[] prefix = HistoryKeys.index(state.getBucket(), KeySelection.ALL);
-        try (RowScan scan = rows.scan(Family.HISTORY, prefix, Keys.prefixEnd(prefix))) {
-            while (scan.next()) {
-                findings.row();
-                knownRows++;
-                byte[] indexKey = scan.key();
-                long sequence = HistoryKeys.sequenceOf(indexKey);
-                HistoryRecordRow record = findRecord(state, sequence);
-                if (record == null || !Arrays.equals(record.getKey().toByteArray(), HistoryKeys.keyOfIndex(indexKey))) {
-                    findings.problem(
-                            "an index row does not match " + name(state, sequence),
-                            batch -> batch.delete(Family.HISTORY, indexKey));
-                }
+        rows.forEach(Family.HISTORY, prefix, Keys.prefixEnd(prefix), scan -> {
+            findings.row();
+            knownRows++;
+            byte[] indexKey = scan.key();
+            long sequence = HistoryKeys.sequenceOf(indexKey);
+            HistoryRecordRow record = findRecord(state, sequence);
+            if (record == null || !Arrays.equals(record.getKey().toByteArray(), HistoryKeys.keyOfIndex(indexKey))) {
+                findings.problem(
+                        "an index row does not match " + name(state, sequence),
+                        batch -> batch.delete(Family.HISTORY, indexKey));
             }
-        }
+        });
     }
 
     private @Nullable HistoryRecordRow findRecord(HistoryRow state, long sequence) {

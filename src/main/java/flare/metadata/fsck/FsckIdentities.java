@@ -5,7 +5,6 @@ import flare.metadata.rows.Family;
 import flare.metadata.rows.IdentityRows;
 import flare.metadata.rows.Keys;
 import flare.metadata.rows.RowReader;
-import flare.metadata.rows.RowScan;
 import flare.metadata.wire.CountersRow;
 import flare.metadata.wire.GroupRow;
 import flare.metadata.wire.UserKeyRow;
@@ -33,12 +32,10 @@ final class FsckIdentities {
     }
 
     void check(CountersRow counters) {
-        try (RowScan scan = rows.scan(Family.USER, Keys.FIRST, Keys.LAST)) {
-            while (scan.next()) {
-                UserRow user = EntryBatch.parse(Family.USER, scan.value(), UserRow.parser());
-                checkUser(user, scan.key());
-            }
-        }
+        rows.forEach(Family.USER, scan -> {
+            UserRow user = EntryBatch.parse(Family.USER, scan.value(), UserRow.parser());
+            checkUser(user, scan.key());
+        });
         checkAccessKeyRows();
         IdentityRows.scan(rows, IdentityRows.GROUPS, "", Integer.MAX_VALUE, this::checkGroup);
         IdentityRows.scan(rows, IdentityRows.INDEXES, "", Integer.MAX_VALUE, this::checkIndexRow);
@@ -81,21 +78,18 @@ final class FsckIdentities {
     }
 
     private void checkAccessKeyRows() {
-        try (RowScan scan = rows.scan(Family.ACCESS_KEY, Keys.FIRST, Keys.LAST)) {
-            while (scan.next()) {
-                byte[] key = scan.key();
-                byte[] value = scan.value();
-                String accessKey = new String(key, StandardCharsets.UTF_8);
-                UserRow user = rows.read(Family.USER, IdentityRows.ownerOf(value), UserRow.parser());
-                if (user == null
-                        || user.getKeysList().stream()
-                                .noneMatch(
-                                        known -> known.getPair().getAccessKey().equals(accessKey))) {
-                    findings.problem(
-                            "access key " + accessKey + " belongs to no user", deletion(Family.ACCESS_KEY, key, value));
-                }
+        rows.forEach(Family.ACCESS_KEY, scan -> {
+            byte[] key = scan.key();
+            byte[] value = scan.value();
+            String accessKey = new String(key, StandardCharsets.UTF_8);
+            UserRow user = rows.read(Family.USER, IdentityRows.ownerOf(value), UserRow.parser());
+            if (user == null
+                    || user.getKeysList().stream()
+                            .noneMatch(known -> known.getPair().getAccessKey().equals(accessKey))) {
+                findings.problem(
+                        "access key " + accessKey + " belongs to no user", deletion(Family.ACCESS_KEY, key, value));
             }
-        }
+        });
     }
 
     private void checkGroup(String name, byte[] value) {

@@ -5,7 +5,6 @@ import flare.metadata.rows.ChangeRows;
 import flare.metadata.rows.Family;
 import flare.metadata.rows.Keys;
 import flare.metadata.rows.RowReader;
-import flare.metadata.rows.RowScan;
 import flare.metadata.wire.BucketPairValue;
 import flare.metadata.wire.BucketRow;
 import flare.metadata.wire.PairOwnerValue;
@@ -44,19 +43,16 @@ final class FsckPairOwners {
             validKeys.add(ByteBuffer.wrap(ChangeRows.pairOwnersKey(name)));
             checkTarget(name, Set.copyOf(target.getPairsList()));
         }
-        try (RowScan scan =
-                reader.scan(Family.CHANGE, ChangeRows.PAIR_OWNERS, Keys.prefixEnd(ChangeRows.PAIR_OWNERS))) {
-            while (scan.next()) {
-                findings.row();
-                byte[] key = scan.key();
-                if (!validKeys.contains(ByteBuffer.wrap(key))) {
-                    String name = new String(key, StandardCharsets.UTF_8).substring(ChangeRows.PAIR_OWNERS.length);
-                    findings.problem(
-                            "Bucket pairs are reserved for target " + name + ", which does not exist",
-                            batch -> batch.delete(Family.CHANGE, key));
-                }
+        reader.forEach(Family.CHANGE, ChangeRows.PAIR_OWNERS, Keys.prefixEnd(ChangeRows.PAIR_OWNERS), scan -> {
+            findings.row();
+            byte[] key = scan.key();
+            if (!validKeys.contains(ByteBuffer.wrap(key))) {
+                String name = new String(key, StandardCharsets.UTF_8).substring(ChangeRows.PAIR_OWNERS.length);
+                findings.problem(
+                        "Bucket pairs are reserved for target " + name + ", which does not exist",
+                        batch -> batch.delete(Family.CHANGE, key));
             }
-        }
+        });
     }
 
     private void checkTarget(TargetName target, Set<BucketPairValue> allowed) {

@@ -7,7 +7,6 @@ import flare.metadata.rows.EntryBatch;
 import flare.metadata.rows.Family;
 import flare.metadata.rows.Keys;
 import flare.metadata.rows.RowReader;
-import flare.metadata.rows.RowScan;
 import flare.metadata.rows.SpaceTally;
 import flare.metadata.wire.BlobRow;
 import flare.metadata.wire.ChunkRow;
@@ -77,16 +76,14 @@ final class FsckReferences {
 
     /** Reports rows in the dead blob queue whose blob does not exist. The reclaim worker would retry them forever. */
     private void deadBlobs() {
-        try (RowScan scan = rows.scan(Family.DEAD, Keys.FIRST, Keys.LAST)) {
-            while (scan.next()) {
-                byte[] key = scan.key();
-                if (rows.get(Family.BLOB, key) == null) {
-                    findings.problem(
-                            "blob " + Keys.blobOf(key) + " is marked dead, but does not exist",
-                            batch -> batch.delete(Family.DEAD, key));
-                }
+        rows.forEach(Family.DEAD, scan -> {
+            byte[] key = scan.key();
+            if (rows.get(Family.BLOB, key) == null) {
+                findings.problem(
+                        "blob " + Keys.blobOf(key) + " is marked dead, but does not exist",
+                        batch -> batch.delete(Family.DEAD, key));
             }
-        }
+        });
     }
 
     private Map<BlobId, Referenced> wanted(ReferencePasses passes, Pass pass) {
@@ -112,32 +109,30 @@ final class FsckReferences {
     }
 
     private void check(Map<BlobId, Referenced> wanted, boolean counted, Pass pass) {
-        try (RowScan scan = rows.scan(Family.BLOB, pass.from(), pass.to())) {
-            while (scan.next()) {
-                BlobId id = Keys.blobOf(scan.key());
-                BlobRow blob = EntryBatch.parse(Family.BLOB, scan.value(), BlobRow.parser());
-                Referenced any = wanted.remove(id);
-                Referenced found = any == null ? Referenced.NOTHING : any;
-                long references = findings.references(blob.getReferences(), found.references());
+        rows.forEach(Family.BLOB, pass.from(), pass.to(), scan -> {
+            BlobId id = Keys.blobOf(scan.key());
+            BlobRow blob = EntryBatch.parse(Family.BLOB, scan.value(), BlobRow.parser());
+            Referenced any = wanted.remove(id);
+            Referenced found = any == null ? Referenced.NOTHING : any;
+            long references = findings.references(blob.getReferences(), found.references());
+            findings.compare(
+                    "references to blob " + id,
+                    blob.getReferences(),
+                    found.references(),
+                    references == blob.getReferences() ? null : count(id, blob, references));
+            if (counted) {
                 findings.compare(
-                        "references to blob " + id,
-                        blob.getReferences(),
-                        found.references(),
-                        references == blob.getReferences() ? null : count(id, blob, references));
-                if (counted) {
-                    findings.compare(
-                            "referenced bytes of blob " + id,
-                            blob.getReferredBytes(),
-                            found.bytes(),
-                            change(id, row -> row.setReferredBytes(found.bytes())));
-                    add(blob, references, found.bytes());
-                }
-                if (found.end() > blob.getSize()) {
-                    findings.problem("blob " + id + " has " + blob.getSize() + " bytes, but is referenced up to offset "
-                            + found.end());
-                }
+                        "referenced bytes of blob " + id,
+                        blob.getReferredBytes(),
+                        found.bytes(),
+                        change(id, row -> row.setReferredBytes(found.bytes())));
+                add(blob, references, found.bytes());
             }
-        }
+            if (found.end() > blob.getSize()) {
+                findings.problem("blob " + id + " has " + blob.getSize() + " bytes, but is referenced up to offset "
+                        + found.end());
+            }
+        });
         wanted.forEach((id, found) -> {
             BlobRow blob = LostContent.blob(rows, id, found.references(), counted ? found.bytes() : 0, found.end());
             findings.problem(

@@ -3,7 +3,6 @@ package flare.metadata.fsck;
 import flare.metadata.rows.Family;
 import flare.metadata.rows.Keys;
 import flare.metadata.rows.RowReader;
-import flare.metadata.rows.RowScan;
 import flare.metadata.wire.CountersRow;
 import flare.metadata.wire.UsageRow;
 import flare.model.NodeId;
@@ -38,12 +37,10 @@ final class FsckUsages {
     /** Compares the stored usage counters with the totals from the scan. Call it after all copies are counted. */
     void check(CountersRow counters) {
         Usage all = new Usage();
-        try (RowScan scan = rows.scan(Family.USAGE, Keys.FIRST, Keys.LAST)) {
-            while (scan.next()) {
-                findings.row();
-                of(Keys.nodeOf(scan.key()));
-            }
-        }
+        rows.forEach(Family.USAGE, scan -> {
+            findings.row();
+            of(Keys.nodeOf(scan.key()));
+        });
         usages.forEach((node, counted) -> {
             UsageRow recorded = rows.readOr(Family.USAGE, Keys.node(node), UsageRow.getDefaultInstance());
             compare("copies", node, recorded.getCopies(), counted.copies, UsageRow.Builder::setCopies);

@@ -3,7 +3,6 @@ package flare.metadata.fsck;
 import flare.metadata.rows.Family;
 import flare.metadata.rows.Keys;
 import flare.metadata.rows.RowReader;
-import flare.metadata.rows.RowScan;
 import flare.metadata.rows.VersionRows;
 import flare.metadata.wire.ObjectRow;
 import flare.model.BucketId;
@@ -43,24 +42,22 @@ final class FsckVersionIds {
 
     /** Checks that every index row points to a version with its id. */
     void checkIndex() {
-        try (RowScan scan = rows.scan(Family.VERSION_ID, Keys.FIRST, Keys.LAST)) {
-            while (scan.next()) {
-                findings.row();
-                byte[] rowKey = scan.key();
-                byte[] stale = scan.value();
-                if (!isValid(rowKey, stale)) {
-                    findings.problem(
-                            "the version id index has a stale row for key " + ObjectKey.of(Keys.keyOfVersionId(rowKey))
-                                    + " in bucket " + bucketOf(rowKey).value(),
-                            batch -> {
-                                // The repair of checkVersion may already have corrected the row.
-                                if (Arrays.equals(batch.get(Family.VERSION_ID, rowKey), stale)) {
-                                    batch.delete(Family.VERSION_ID, rowKey);
-                                }
-                            });
-                }
+        rows.forEach(Family.VERSION_ID, scan -> {
+            findings.row();
+            byte[] rowKey = scan.key();
+            byte[] stale = scan.value();
+            if (!isValid(rowKey, stale)) {
+                findings.problem(
+                        "the version id index has a stale row for key " + ObjectKey.of(Keys.keyOfVersionId(rowKey))
+                                + " in bucket " + bucketOf(rowKey).value(),
+                        batch -> {
+                            // The repair of checkVersion may already have corrected the row.
+                            if (Arrays.equals(batch.get(Family.VERSION_ID, rowKey), stale)) {
+                                batch.delete(Family.VERSION_ID, rowKey);
+                            }
+                        });
             }
-        }
+        });
     }
 
     private boolean isValid(byte[] rowKey, byte[] number) {

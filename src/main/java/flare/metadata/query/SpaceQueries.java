@@ -67,14 +67,12 @@ final class SpaceQueries {
 
     private List<Query.FreedSpace> freed() {
         List<Query.FreedSpace> freed = new ArrayList<>();
-        try (RowScan scan = rows.scan(Family.USAGE, Keys.FIRST, Keys.LAST)) {
-            while (scan.next()) {
-                UsageRow usage = EntryBatch.parse(Family.USAGE, scan.value(), UsageRow.parser());
-                if (usage.getFreed() > 0) {
-                    freed.add(new Query.FreedSpace(Keys.nodeOf(scan.key()), usage.getFreed(), usage.getFreedBytes()));
-                }
+        rows.forEach(Family.USAGE, scan -> {
+            UsageRow usage = EntryBatch.parse(Family.USAGE, scan.value(), UsageRow.parser());
+            if (usage.getFreed() > 0) {
+                freed.add(new Query.FreedSpace(Keys.nodeOf(scan.key()), usage.getFreed(), usage.getFreedBytes()));
             }
-        }
+        });
         return freed;
     }
 

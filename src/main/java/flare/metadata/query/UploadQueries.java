@@ -178,7 +178,6 @@ final class UploadQueries {
         if (row.getCreatedMillis() >= createdBefore) {
             return Optional.empty();
         }
-
         boolean coveredByRule = lifecycles
                 .rules(bucket)
                 .flatMap(rules -> rules.rules()

@@ -204,11 +204,11 @@ public final class ChangeRows {
     }
 
     public <T> void forEach(byte[] prefix, Parser<T> parser, Consumer<T> action) {
-        try (RowScan scan = rows.scan(Family.CHANGE, prefix, Keys.prefixEnd(prefix))) {
-            while (scan.next()) {
-                action.accept(EntryBatch.parse(Family.CHANGE, scan.value(), parser));
-            }
-        }
+        rows.forEach(
+                Family.CHANGE,
+                prefix,
+                Keys.prefixEnd(prefix),
+                scan -> action.accept(EntryBatch.parse(Family.CHANGE, scan.value(), parser)));
     }
 
     private <T> Optional<T> find(byte[] key, Parser<T> parser) {

@@ -130,14 +130,13 @@ public final class HistoryRows {
 
     /** Visits the records from {@code from} (inclusive) to {@code to} (exclusive) with their sequence numbers. */
     public void forEachRecord(long from, long to, ObjLongConsumer<HistoryRecordRow> action) {
-        try (RowScan scan = rows.scan(
-                Family.HISTORY, HistoryKeys.record(bucket, from), HistoryKeys.record(bucket, Math.max(from, to)))) {
-            while (scan.next()) {
-                action.accept(
+        rows.forEach(
+                Family.HISTORY,
+                HistoryKeys.record(bucket, from),
+                HistoryKeys.record(bucket, Math.max(from, to)),
+                scan -> action.accept(
                         EntryBatch.parse(Family.HISTORY, scan.value(), HistoryRecordRow.parser()),
-                        HistoryKeys.sequenceOf(scan.key()));
-            }
-        }
+                        HistoryKeys.sequenceOf(scan.key())));
     }
 
     /** Returns the sequence number of the key's first record at or after {@code from}. */
@@ -278,12 +277,11 @@ public final class HistoryRows {
     /** Returns the stored jobs, newest first. */
     public List<HistoryJobRow> jobs() {
         List<HistoryJobRow> jobs = new ArrayList<>();
-        try (RowScan scan =
-                rows.scan(Family.HISTORY, HistoryKeys.job(bucket, 0), HistoryKeys.job(bucket, Long.MAX_VALUE))) {
-            while (scan.next()) {
-                jobs.add(0, EntryBatch.parse(Family.HISTORY, scan.value(), HistoryJobRow.parser()));
-            }
-        }
+        rows.forEach(
+                Family.HISTORY,
+                HistoryKeys.job(bucket, 0),
+                HistoryKeys.job(bucket, Long.MAX_VALUE),
+                scan -> jobs.add(0, EntryBatch.parse(Family.HISTORY, scan.value(), HistoryJobRow.parser())));
         return jobs;
     }
 }

@@ -29,6 +29,7 @@ public final class MetaRows {
         return Instant.ofEpochMilli(position(rows).getStampMillis());
     }
 
+    /** Returns the position of the last applied entry, or the default row if none has been applied. */
     public static PositionRow position(RowReader rows) {
         byte[] row = rows.get(Family.META, Keys.POSITION);
         return row == null

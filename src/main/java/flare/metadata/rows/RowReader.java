@@ -2,6 +2,7 @@ package flare.metadata.rows;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.ratis.thirdparty.com.google.protobuf.MessageLite;
@@ -52,6 +53,20 @@ public interface RowReader {
     /** Converts all rows of a column family that is small enough to be held in memory. */
     default <T> List<T> list(Family family, Function<RowScan, T> convert) {
         return list(family, Keys.FIRST, Keys.LAST, Integer.MAX_VALUE, convert);
+    }
+
+    /** Visits the rows of a {@link #scan}. */
+    default void forEach(Family family, byte[] from, byte[] to, Consumer<RowScan> action) {
+        try (RowScan scan = scan(family, from, to)) {
+            while (scan.next()) {
+                action.accept(scan);
+            }
+        }
+    }
+
+    /** Visits all rows of a column family in key order. */
+    default void forEach(Family family, Consumer<RowScan> action) {
+        forEach(family, Keys.FIRST, Keys.LAST, action);
     }
 
     /** Returns the first row in the column family VERSION that has a prefix from {@link Keys#versions}, or null. */

@@ -104,7 +104,6 @@ public final class VersionRows {
 
     /** Returns up to {@link #MAX_SCANNED} older versions, newest first. */
     public List<ObjectRow> olderThan(BucketId bucket, ObjectKey key, long number) {
-
         byte[] from = Keys.after(Keys.version(bucket, key.bytes(), number));
         byte[] to = Keys.prefixEnd(Keys.versions(bucket, key.bytes()));
         return rows.list(Family.VERSION, from, to, MAX_SCANNED, scan -> read(Family.VERSION, scan.value()));

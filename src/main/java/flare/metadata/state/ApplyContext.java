@@ -106,7 +106,12 @@ public final class ApplyContext {
     }
 
     boolean recordsTimeGaps() {
-        return MetaRows.featureLevel(batch) >= TimeGaps.FEATURE_LEVEL;
+        return hasLevel(TimeGaps.FEATURE_LEVEL);
+    }
+
+    /** Returns true if the cluster is initialized and has at least this feature level. */
+    boolean hasLevel(int level) {
+        return MetaRows.featureLevel(batch) >= level;
     }
 
     TimeGaps timeGaps() {

@@ -10,7 +10,6 @@ import flare.metadata.rows.BucketRows;
 import flare.metadata.rows.EntryBatch;
 import flare.metadata.rows.Family;
 import flare.metadata.rows.Keys;
-import flare.metadata.rows.MetaRows;
 import flare.metadata.rows.SpaceTally;
 import flare.metadata.wire.BucketRow;
 import flare.metadata.wire.BucketRowOrBuilder;
@@ -200,7 +199,7 @@ final class BucketCommands {
      * or extend it by years, and neither can be undone.
      */
     private Instant retentionStart() {
-        if (MetaRows.featureLevel(batch) < FeatureLevel.RETENTION_FROM_LOG_TIME) {
+        if (!entry.hasLevel(FeatureLevel.RETENTION_FROM_LOG_TIME)) {
             return entry.earliestNow();
         }
         ApplyContext.require(

@@ -6,7 +6,6 @@ import flare.metadata.codec.ValueCodec;
 import flare.metadata.rows.ChangeRows;
 import flare.metadata.rows.EntryBatch;
 import flare.metadata.rows.Family;
-import flare.metadata.rows.MetaRows;
 import flare.metadata.wire.BucketRowOrBuilder;
 import flare.metadata.wire.ChangeLogRow;
 import flare.metadata.wire.ChangeRow;
@@ -103,15 +102,11 @@ final class ChangeRecorder {
      */
     static long issueSequencer(ApplyContext entry) {
         CountersRow.Builder counters = entry.batch().counters();
-        if (counters.getLastSequencer() != 0 || supportsSequencers(entry)) {
+        if (counters.getLastSequencer() != 0 || entry.hasLevel(FeatureLevel.TIME_SEQUENCERS)) {
             long nanos = TimeUnit.MILLISECONDS.toNanos(Math.min(entry.nowMillis(), MAX_SEQUENCER_MILLIS));
             counters.setLastSequencer(
                     Math.max(counters.getLastSequencer() + SEQUENCER_STEP, Math.max(nanos, entry.version())));
         }
         return counters.getLastSequencer();
-    }
-
-    private static boolean supportsSequencers(ApplyContext entry) {
-        return MetaRows.featureLevel(entry.batch()) >= FeatureLevel.TIME_SEQUENCERS;
     }
 }

@@ -160,8 +160,7 @@ final class CopyCommands {
         ChunkRow chunk = rows.chunk(id);
         rows.changeUsage(node, 1, chunk.getLength());
         ChunkRow.Builder updated = chunk.toBuilder().addNodes(node.value());
-        ClusterState state = cluster.cluster();
-        if (state != null && state.featureLevel() >= 2) {
+        if (entry.hasLevel(2)) {
             updated.setCopiedAt(entry.index());
         }
         update(id, chunk, updated.build(), wanted);

@@ -27,9 +27,7 @@ final class EntryApplier {
             .onAll(CopyCommands.HANDLERS, applier -> applier.copies)
             .onAll(BucketCommands.HANDLERS, applier -> applier.buckets)
             .onAll(ObjectCommands.HANDLERS, applier -> applier.objects)
-            .onAll(
-                    Successors.HANDLERS,
-                    applier -> new Successors(applier.entry, applier.cluster, applier.objects, applier.workers))
+            .onAll(Successors.HANDLERS, applier -> new Successors(applier.entry, applier.objects, applier.workers))
             .onAll(LockCommands.HANDLERS, applier -> applier.locks)
             .onAll(LifecycleCommands.HANDLERS, applier -> applier.lifecycles)
             .onAll(TimeCommands.HANDLERS, applier -> applier.time)
@@ -75,7 +73,7 @@ final class EntryApplier {
         this.time = new TimeCommands(entry, lifecycles);
         this.locks = new LockCommands(entry, buckets, objects.versions());
         this.uploads = new MultipartCommands(entry, buckets, objects);
-        this.users = new UserCommands(entry, cluster);
+        this.users = new UserCommands(entry);
         this.keys = new KeyCommands(entry);
         this.space = new SpaceCommands(entry, objects.references());
     }

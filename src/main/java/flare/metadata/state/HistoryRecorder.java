@@ -9,7 +9,6 @@ import flare.metadata.rows.Family;
 import flare.metadata.rows.HistoryKeys;
 import flare.metadata.rows.HistoryRows;
 import flare.metadata.rows.Keys;
-import flare.metadata.rows.MetaRows;
 import flare.metadata.rows.RestoreScan;
 import flare.metadata.wire.BucketRow;
 import flare.metadata.wire.BucketRowOrBuilder;
@@ -145,7 +144,7 @@ final class HistoryRecorder {
                     .forEach((kind, document) -> deleted.addDocumentsBuilder()
                             .setKind(kind.name())
                             .setDocument(ByteString.copyFrom(document.bytes())));
-            if (MetaRows.featureLevel(batch) >= FeatureLevel.RECOVERED_SETTINGS) {
+            if (entry.hasLevel(FeatureLevel.RECOVERED_SETTINGS)) {
                 new BucketRecovery(batch).save(Objects.requireNonNull(batch.bucket(bucket)), deleted);
             }
             history.setDeleted(deleted);

@@ -82,15 +82,13 @@ final class LifecycleCommands {
      */
     void restartAll() {
         Map<BucketId, Long> ruled = new LinkedHashMap<>();
-        try (RowScan scan = batch.scan(Family.AGE, Keys.FIRST, Keys.number(1))) {
-            while (scan.next()) {
-                long rules = EntryBatch.parse(Family.AGE, scan.value(), LifecycleRow.parser())
-                        .getRules();
-                if (rules != 0) {
-                    ruled.put(Keys.bucketOfLifecycleState(scan.key()), rules);
-                }
+        batch.forEach(Family.AGE, Keys.FIRST, Keys.number(1), scan -> {
+            long rules = EntryBatch.parse(Family.AGE, scan.value(), LifecycleRow.parser())
+                    .getRules();
+            if (rules != 0) {
+                ruled.put(Keys.bucketOfLifecycleState(scan.key()), rules);
             }
-        }
+        });
         ruled.forEach((bucket, rules) -> put(bucket, LifecycleRow.newBuilder().setRules(rules)));
     }
 

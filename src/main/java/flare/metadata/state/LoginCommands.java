@@ -69,7 +69,7 @@ final class LoginCommands {
         // A login without a source was submitted before the feature level rose, and only its account lock protected it.
         // Revocations do not take that lock at this level, so applying the login could undo one.
         ApplyContext.require(
-                login.source() != ExternalLogin.Source.UNKNOWN || !users.hasLevel(FeatureLevel.REVOCATIONS),
+                login.source() != ExternalLogin.Source.UNKNOWN || !entry.hasLevel(FeatureLevel.REVOCATIONS),
                 Fault.UNAVAILABLE,
                 () -> "The upgrade was finalized during the login. Try again");
         ExternalIdentity identity = login.identity();

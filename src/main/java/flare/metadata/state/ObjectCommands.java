@@ -1,6 +1,5 @@
 package flare.metadata.state;
 
-import flare.metadata.ClusterState;
 import flare.metadata.Command;
 import flare.metadata.FeatureLevel;
 import flare.metadata.HandlerTable;
@@ -46,7 +45,6 @@ final class ObjectCommands {
 
     private final ApplyContext entry;
     private final EntryBatch batch;
-    private final ClusterCommands cluster;
     private final ContentWriter content;
     private final BucketCommands buckets;
     private final References references;
@@ -56,7 +54,6 @@ final class ObjectCommands {
     ObjectCommands(ApplyContext entry, ClusterCommands cluster, SessionCommands sessions, BucketCommands buckets) {
         this.entry = entry;
         this.batch = entry.batch();
-        this.cluster = cluster;
         this.content = new ContentWriter(batch, cluster, sessions);
         this.buckets = buckets;
         this.references = new References(batch);
@@ -210,8 +207,7 @@ final class ObjectCommands {
     }
 
     boolean obeysBucketRules() {
-        ClusterState state = cluster.cluster();
-        return state != null && state.featureLevel() >= FeatureLevel.DESTINATION_RULES;
+        return entry.hasLevel(FeatureLevel.DESTINATION_RULES);
     }
 
     /** Returns the source of a copy. Fails with CONFLICT if it is no longer the expected version. */

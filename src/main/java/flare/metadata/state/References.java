@@ -1,6 +1,7 @@
 package flare.metadata.state;
 
 import flare.metadata.codec.ValueCodec;
+import flare.metadata.rows.BlobRows;
 import flare.metadata.rows.EntryBatch;
 import flare.metadata.rows.Extents;
 import flare.metadata.rows.Family;
@@ -63,20 +64,12 @@ final class References {
 
     /** Adds a reference for each slice. {@code counted} is true if the new row is included in the byte totals. */
     void share(ExtentsRow extents, boolean counted) {
-        for (SliceRow slice : extents.getSlicesList()) {
-            if (!slice.hasInline()) {
-                count(slice, 1, counted ? StoredBytes.length(slice) : 0);
-            }
-        }
+        countSlices(extents, 1, counted ? 1 : 0);
     }
 
     /** Releases each slice's reference. {@code counted} is true if the space usage totals include the slices' bytes. */
     void release(ExtentsRow extents, boolean counted) {
-        for (SliceRow slice : extents.getSlicesList()) {
-            if (!slice.hasInline()) {
-                count(slice, -1, counted ? -StoredBytes.length(slice) : 0);
-            }
-        }
+        countSlices(extents, -1, counted ? -1 : 0);
     }
 
     /**
@@ -84,11 +77,7 @@ final class References {
      * not change the reference counts.
      */
     void recount(ExtentsRow extents, boolean counted) {
-        for (SliceRow slice : extents.getSlicesList()) {
-            if (!slice.hasInline()) {
-                count(slice, 0, counted ? StoredBytes.length(slice) : -StoredBytes.length(slice));
-            }
-        }
+        countSlices(extents, 0, counted ? 1 : -1);
     }
 
     /** Releases the reference that a dead blob holds to its successor. */
@@ -97,8 +86,13 @@ final class References {
         count(ValueCodec.decode(blob.getSuccessor()), -1, 0);
     }
 
-    private void count(SliceRow slice, int change, long bytes) {
-        count(new BlobId(slice.getSession(), slice.getCounter()), change, bytes);
+    /** Changes the references of each slice's blob, and its referred bytes by {@code sign} times the slice's length. */
+    private void countSlices(ExtentsRow extents, int change, int sign) {
+        for (SliceRow slice : extents.getSlicesList()) {
+            if (!slice.hasInline()) {
+                count(BlobRows.blobOf(slice), change, sign == 0 ? 0 : sign * StoredBytes.length(slice));
+            }
+        }
     }
 
     private void count(BlobId id, int change, long bytes) {

@@ -1,6 +1,5 @@
 package flare.metadata.state;
 
-import flare.metadata.ClusterState;
 import flare.metadata.Command;
 import flare.metadata.FeatureLevel;
 import flare.metadata.HandlerTable;
@@ -31,23 +30,20 @@ final class Successors {
 
     private final ApplyContext entry;
     private final EntryBatch batch;
-    private final ClusterCommands cluster;
     private final ObjectCommands objects;
     private final WorkerCommands workers;
 
-    Successors(ApplyContext entry, ClusterCommands cluster, ObjectCommands objects, WorkerCommands workers) {
+    Successors(ApplyContext entry, ObjectCommands objects, WorkerCommands workers) {
         this.entry = entry;
         this.batch = entry.batch();
-        this.cluster = cluster;
         this.objects = objects;
         this.workers = workers;
     }
 
     private Command.Done add(Command.AddSuccessor add) {
         entry.requireTerm(add.term());
-        ClusterState state = cluster.cluster();
         ApplyContext.require(
-                state != null && state.featureLevel() >= FeatureLevel.RECODING,
+                entry.hasLevel(FeatureLevel.RECODING),
                 Fault.CONFLICT,
                 () -> "Recoding needs feature level " + FeatureLevel.RECODING);
         ApplyContext.require(!workers.isPaused(WorkerCursor.RECODE), Fault.CONFLICT, () -> "Recoding was canceled");

@@ -1,6 +1,5 @@
 package flare.metadata.state;
 
-import flare.metadata.ClusterState;
 import flare.metadata.Command;
 import flare.metadata.FeatureLevel;
 import flare.metadata.HandlerTable;
@@ -58,10 +57,8 @@ final class UserCommands {
 
     private final ApplyContext entry;
     private final EntryBatch batch;
-    private final ClusterCommands cluster;
 
-    UserCommands(ApplyContext entry, ClusterCommands cluster) {
-        this.cluster = cluster;
+    UserCommands(ApplyContext entry) {
         this.entry = entry;
         this.batch = entry.batch();
     }
@@ -108,7 +105,7 @@ final class UserCommands {
         batch.delete(Family.USER_NAME, Keys.name(user.getProfile().getName()));
         batch.delete(Family.USER, Keys.name(remove.user().value()));
         batch.counters().setUsers(batch.counters().getUsers() - 1);
-        if (hasLevel(FeatureLevel.REVOCATIONS)) {
+        if (entry.hasLevel(FeatureLevel.REVOCATIONS)) {
             recordRemoval(user);
         }
         return new Command.Done();
@@ -133,7 +130,7 @@ final class UserCommands {
 
     /** Keeps the tokens that the user's provider has issued so far from restoring what an administrator withdraws. */
     void recordWithdrawal(UserRow.Builder user) {
-        if (user.hasOrigin() && hasLevel(FeatureLevel.REVOCATIONS)) {
+        if (user.hasOrigin() && entry.hasLevel(FeatureLevel.REVOCATIONS)) {
             // The provider's clock may be ahead.
             long issuedMillis =
                     IdentityCodec.decode(user.getOrigin().getIdentity()).issuedMillis();
@@ -144,12 +141,9 @@ final class UserCommands {
     /** Returns the latest issue time that a provider can have given to a token so far. */
     private long revocationMillis() {
         return entry.nowMillis()
-                + (hasLevel(FeatureLevel.SKEWED_REVOCATIONS) ? ExternalIdentity.MAX_CLOCK_SKEW_SECONDS * 1000L : 0);
-    }
-
-    boolean hasLevel(int level) {
-        ClusterState state = cluster.cluster();
-        return state != null && state.featureLevel() >= level;
+                + (entry.hasLevel(FeatureLevel.SKEWED_REVOCATIONS)
+                        ? ExternalIdentity.MAX_CLOCK_SKEW_SECONDS * 1000L
+                        : 0);
     }
 
     Command.Done enable(Command.EnableUser enable) {
@@ -203,7 +197,7 @@ final class UserCommands {
     private UserKeyRow.Builder setSecret(UserRow.Builder user, AccessCredentials credentials) {
         UserKeyRow.Builder key = user.getKeysBuilder(indexOf(user, credentials.accessKey()));
         KeyPairValue pair = UserCodec.encode(credentials);
-        if (!pair.equals(key.getPair()) && hasLevel(FeatureLevel.REVOCATIONS)) {
+        if (!pair.equals(key.getPair()) && entry.hasLevel(FeatureLevel.REVOCATIONS)) {
             key.setCreatedMillis(Math.max(entry.nowMillis(), key.getCreatedMillis() + 1))
                     .setSerial(entry.version());
         }
@@ -227,7 +221,7 @@ final class UserCommands {
     private void addWithinLimit(UserRow.Builder user, AccessCredentials key) {
         requireUnused(key);
         // Peers that run an older version must reach the same result, so the higher limit depends on the level.
-        int limit = hasLevel(FeatureLevel.IDENTITY) ? UserInfo.MAX_KEYS : UserInfo.LEGACY_MAX_KEYS;
+        int limit = entry.hasLevel(FeatureLevel.IDENTITY) ? UserInfo.MAX_KEYS : UserInfo.LEGACY_MAX_KEYS;
         ApplyContext.require(
                 user.getKeysCount() < limit,
                 Fault.LIMIT_EXCEEDED,
@@ -246,7 +240,7 @@ final class UserCommands {
     Command.Done enableKey(Command.EnableUserKey enable) {
         UserRow.Builder user = get(enable.user());
         UserKeyRow.Builder key = user.getKeysBuilder(indexOf(user, enable.accessKey()));
-        if (key.getDisabled() && enable.enabled() && hasLevel(FeatureLevel.RENEWED_KEYS)) {
+        if (key.getDisabled() && enable.enabled() && entry.hasLevel(FeatureLevel.RENEWED_KEYS)) {
             // Session and login tokens depend on these values.
             key.setCreatedMillis(key.getCreatedMillis() + 1).setSerial(entry.version());
         }
@@ -305,7 +299,7 @@ final class UserCommands {
         if (set.replace()) {
             user.setSessionGeneration(user.getSessionGeneration() + 1);
             recordWithdrawal(user);
-            if (hasLevel(FeatureLevel.REVOCATIONS)) {
+            if (entry.hasLevel(FeatureLevel.REVOCATIONS)) {
                 user.setSessionsEndedMillis(
                         Math.max(revocationMillis(), user.getOrigin().getWithdrawnMillis()));
             }
@@ -331,7 +325,7 @@ final class UserCommands {
         keys.add(UserKeyRow.newBuilder()
                 .setPair(UserCodec.encode(key))
                 .setCreatedMillis(entry.nowMillis())
-                .setSerial(hasLevel(FeatureLevel.REVOCATIONS) ? entry.version() : 0)
+                .setSerial(entry.hasLevel(FeatureLevel.REVOCATIONS) ? entry.version() : 0)
                 .build());
         keys.sort(Comparator.comparing(row -> row.getPair().getAccessKey()));
         user.clearKeys().addAllKeys(keys);
