@@ -7,6 +7,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** An expected error that callers can handle. It carries a {@link Fault} and a message with the relevant values. */
@@ -103,8 +104,13 @@ public final class FlareException extends RuntimeException {
     }
 
     /** Returns true if the failure, once {@linkplain #unwrap unwrapped}, is an error with the given fault. */
-    public static boolean hasFault(Throwable failure, Fault fault) {
-        return unwrap(failure) instanceof FlareException error && error.fault == fault;
+    public static boolean hasFault(@Nullable Throwable failure, Fault fault) {
+        return failure != null && unwrap(failure) instanceof FlareException error && error.fault == fault;
+    }
+
+    /** Returns the failure, followed by its chain of causes. */
+    public static Stream<Throwable> causes(Throwable failure) {
+        return Stream.iterate(failure, Objects::nonNull, Throwable::getCause);
     }
 
     /** Returns the message of the root cause, or its class name if it has no message. */

@@ -12,13 +12,7 @@ import java.util.Optional;
 import org.apache.pekko.actor.typed.ActorSystem;
 
 /** The optional certificate of the S3 endpoint. It is loaded at startup and reloaded when its files change. */
-final class Https {
-
-    private final Optional<ServedCertificate> certificate;
-
-    private Https(Optional<ServedCertificate> certificate) {
-        this.certificate = certificate;
-    }
+record Https(Optional<ServedCertificate> certificate) {
 
     static Https start(ActorSystem<?> system, Settings settings, Metrics metrics, ShutdownStack shutdown) {
         TlsSettings tls = settings.http().tls();
@@ -43,10 +37,6 @@ final class Https {
         } catch (InvalidCertificateException e) {
             throw Secrets.certificateError("Cannot load flare.http.tls.certificate and its key", e);
         }
-    }
-
-    Optional<ServedCertificate> certificate() {
-        return certificate;
     }
 
     Optional<CertificateStatus> status() {

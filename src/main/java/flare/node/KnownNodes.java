@@ -182,7 +182,6 @@ final class KnownNodes {
     }
 
     private static Probe probe(DataNode.NodeHealth health) {
-
         DiskSpace space = new DiskSpace(
                 health.freeBytes(),
                 health.totalBytes(),

@@ -8,6 +8,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.pekko.stream.AbruptStageTerminationException;
 import org.apache.pekko.stream.Attributes;
@@ -131,7 +132,7 @@ final class ChunkSink extends GraphStageWithMaterializedValue<SinkShape<ByteStri
             return taken;
         }
 
-        private <T> void onDisk(DiskWork<T> work, Consumer<T> then) {
+        private <T> void onDisk(Function<ChunkWriter, CompletionStage<T>> work, Consumer<T> then) {
             ChunkWriter target = writer;
             if (target == null) {
                 throw new IllegalStateException("The write has not started");
@@ -145,7 +146,7 @@ final class ChunkSink extends GraphStageWithMaterializedValue<SinkShape<ByteStri
             disk.execute(() -> {
                 try {
                     // A pack write completes on the pack writer's thread, so do not block on the result.
-                    work.on(target).whenComplete((value, failure) -> {
+                    work.apply(target).whenComplete((value, failure) -> {
                         if (failure == null) {
                             done.invoke(value);
                         } else {
@@ -195,9 +196,5 @@ final class ChunkSink extends GraphStageWithMaterializedValue<SinkShape<ByteStri
                 remove.run();
             }
         }
-    }
-
-    private interface DiskWork<T> {
-        CompletionStage<T> on(ChunkWriter writer);
     }
 }

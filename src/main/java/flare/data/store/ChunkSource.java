@@ -8,6 +8,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
+import java.util.function.Supplier;
 import org.apache.pekko.stream.Attributes;
 import org.apache.pekko.stream.Outlet;
 import org.apache.pekko.stream.SourceShape;
@@ -43,21 +44,17 @@ final class ChunkSource extends GraphStage<SourceShape<ByteString>> {
 
     private final Outlet<ByteString> out = Outlet.create("ChunkSource.out");
     private final SourceShape<ByteString> shape = SourceShape.of(out);
-    private final Opening opening;
+    private final Supplier<OpenCopy> opening;
     private final int fromBlock;
     private final int toBlock;
     private final Executor disk;
 
     /** @param toBlock the end of the block range (exclusive) */
-    ChunkSource(Opening opening, int fromBlock, int toBlock, Executor disk) {
+    ChunkSource(Supplier<OpenCopy> opening, int fromBlock, int toBlock, Executor disk) {
         this.opening = opening;
         this.fromBlock = fromBlock;
         this.toBlock = toBlock;
         this.disk = disk;
-    }
-
-    interface Opening {
-        OpenCopy open();
     }
 
     /** An open copy. Its methods report failures as {@link DataNodeException}, and keep no array that they return. */
@@ -174,12 +171,12 @@ final class ChunkSource extends GraphStage<SourceShape<ByteString>> {
     /** A reader that opens the copy on the first read. After {@code close}, it never opens the copy again. */
     private static final class Reader {
 
-        private final Opening opening;
+        private final Supplier<OpenCopy> opening;
         private final int toBlock;
         private @Nullable OpenCopy copy;
         private boolean closed;
 
-        Reader(Opening opening, int toBlock) {
+        Reader(Supplier<OpenCopy> opening, int toBlock) {
             this.toBlock = toBlock;
             this.opening = opening;
         }
@@ -190,7 +187,7 @@ final class ChunkSource extends GraphStage<SourceShape<ByteString>> {
                 return pieces;
             }
             if (copy == null) {
-                copy = opening.open();
+                copy = opening.get();
                 if (toBlock - (firstBlock + blocks) >= MIN_CACHED_BLOCKS) {
                     copy.checkCache(firstBlock + blocks);
                 }

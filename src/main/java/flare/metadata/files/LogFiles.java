@@ -80,13 +80,9 @@ public final class LogFiles {
         Optional<Identity> identity = MetaDirectory.readIdentity(root);
         return identity.isEmpty()
                 ? List.of()
-                : configuration(MetaDirectory.current(root, identity.get())).stream()
-                        .flatMap(conf -> Stream.of(conf.getPeersList(), conf.getOldPeersList()))
-                        .filter(voters -> !voters.isEmpty())
-                        .map(voters -> voters.stream()
-                                .map(voter -> voter.getId().toStringUtf8())
-                                .toList())
-                        .toList();
+                : configuration(MetaDirectory.current(root, identity.get()))
+                        .map(StoppedPeer::voters)
+                        .orElse(List.of());
     }
 
     /** Returns all members of the stored configuration, or an empty list if it cannot be read. */

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -83,7 +84,7 @@ public record StoppedPeer(
         return new StoppedPeer(root, identity, last, voters(conf), address(conf, identity.peer()), damage);
     }
 
-    private static List<List<String>> voters(RaftConfigurationProto conf) {
+    static List<List<String>> voters(RaftConfigurationProto conf) {
         return Stream.of(conf.getPeersList(), conf.getOldPeersList())
                 .filter(peers -> !peers.isEmpty())
                 .map(peers ->
@@ -156,5 +157,11 @@ public record StoppedPeer(
 
     private static String name(Path path) {
         return String.valueOf(path.getFileName());
+    }
+
+    /** Returns true if the ids include a majority of each set of voters. */
+    public static boolean isMajority(Collection<String> ids, List<List<String>> voterSets) {
+        return voterSets.stream()
+                .allMatch(voters -> 2 * voters.stream().filter(ids::contains).count() > voters.size());
     }
 }

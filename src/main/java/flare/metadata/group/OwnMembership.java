@@ -1,6 +1,7 @@
 package flare.metadata.group;
 
 import flare.metadata.PeerIds;
+import flare.model.FlareException;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -97,11 +98,6 @@ final class OwnMembership {
     }
 
     private static boolean isBusy(IOException failure) {
-        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
-            if (cause instanceof ReconfigurationInProgressException) {
-                return true;
-            }
-        }
-        return false;
+        return FlareException.causes(failure).anyMatch(ReconfigurationInProgressException.class::isInstance);
     }
 }

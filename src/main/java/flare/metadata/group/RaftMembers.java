@@ -77,7 +77,7 @@ public record RaftMembers(Member own, List<Member> all, boolean joins, boolean b
             return at(peer.getId().toString(), peer.getAddress());
         }
 
-        RaftPeer toPeer() {
+        public RaftPeer toPeer() {
             return RaftPeer.newBuilder().setId(id).setAddress(address()).build();
         }
 

@@ -10,9 +10,7 @@ import flare.model.FlareException;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.stream.Stream;
 import org.apache.ratis.protocol.exceptions.LeaderNotReadyException;
 import org.apache.ratis.protocol.exceptions.LeaderSteppingDownException;
 import org.apache.ratis.protocol.exceptions.NotLeaderException;
@@ -68,8 +66,7 @@ final class RequestedChanges {
                 client.transfer(current, to);
                 return;
             } catch (IOException e) {
-                boolean isNewLeader = Stream.<Throwable>iterate(e, Objects::nonNull, Throwable::getCause)
-                        .anyMatch(LeaderNotReadyException.class::isInstance);
+                boolean isNewLeader = FlareException.causes(e).anyMatch(LeaderNotReadyException.class::isInstance);
                 if (!isNewLeader || System.nanoTime() > deadline) {
                     throw conflict("Cannot transfer leadership to " + to.id(), e);
                 }
@@ -185,24 +182,16 @@ final class RequestedChanges {
     }
 
     private static boolean isRetryable(IOException failure) {
-        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
-            if (cause instanceof NotLeaderException
-                    || cause instanceof LeaderNotReadyException
-                    || cause instanceof LeaderSteppingDownException
-                    || cause instanceof ReconfigurationInProgressException
-                    || cause instanceof TransferLeadershipException
-                    || cause instanceof StatusRuntimeException) {
-                return true;
-            }
-        }
-        return false;
+        return FlareException.causes(failure)
+                .anyMatch(cause -> cause instanceof NotLeaderException
+                        || cause instanceof LeaderNotReadyException
+                        || cause instanceof LeaderSteppingDownException
+                        || cause instanceof ReconfigurationInProgressException
+                        || cause instanceof TransferLeadershipException
+                        || cause instanceof StatusRuntimeException);
     }
 
     private static FlareException conflict(String what, IOException cause) {
-        Throwable root = cause;
-        while (root.getCause() != null) {
-            root = root.getCause();
-        }
-        return new FlareException(Fault.CONFLICT, what + ": " + root.getMessage(), cause);
+        return new FlareException(Fault.CONFLICT, what + ": " + FlareException.rootMessage(cause), cause);
     }
 }

@@ -146,7 +146,7 @@ record PeerDirectories(
         for (FoundPeer peer : usable) {
             List<List<String>> voters = LogFiles.recordedVoterSets(peer.directory());
             // A peer without a stored configuration may never have joined, so it cannot stand in for the others.
-            if (voters.isEmpty() ? 2 * usable.size() > peers.size() : isMajority(ids, voters)) {
+            if (voters.isEmpty() ? 2 * usable.size() > peers.size() : StoppedPeer.isMajority(ids, voters)) {
                 return true;
             }
         }
@@ -220,15 +220,10 @@ record PeerDirectories(
                 .sorted(Comparator.comparing(StoppedPeer::last, StoppedPeer.LOG_ORDER))
                 .toList()) {
             supporters.add(peer.identity().peer());
-            if (!peer.voters().isEmpty() && isMajority(supporters, peer.voters())) {
+            if (!peer.voters().isEmpty() && StoppedPeer.isMajority(supporters, peer.voters())) {
                 return Optional.of(peer);
             }
         }
         return Optional.empty();
-    }
-
-    private static boolean isMajority(Set<String> ids, List<List<String>> voterSets) {
-        return voterSets.stream()
-                .allMatch(voters -> 2 * voters.stream().filter(ids::contains).count() > voters.size());
     }
 }

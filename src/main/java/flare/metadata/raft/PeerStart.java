@@ -6,6 +6,7 @@ import flare.metadata.PeerIds;
 import flare.metadata.files.MetaDirectory;
 import flare.metadata.group.Membership;
 import flare.metadata.group.RaftMembers;
+import flare.metadata.group.RaftMembers.Member;
 import flare.metadata.group.RaftTransport;
 import flare.metadata.ratis.RatisProperties;
 import flare.metadata.rows.DamagedStateException;
@@ -20,7 +21,6 @@ import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apache.ratis.conf.RaftProperties;
-import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.util.ExitUtils;
 
 /** Starts the local Raft peer from its settings and directory. */
@@ -113,14 +113,7 @@ public final class PeerStart {
                 : RatisProperties.of(settings, alone, directory.raft(), bind, port);
         RatisNode node = new RatisNode(settings, properties, membership, directory, replicated, local, onFailure);
         try {
-            node.open(
-                    members,
-                    moved.get().stream()
-                            .map(peer -> RaftPeer.newBuilder()
-                                    .setId(peer.id())
-                                    .setAddress(peer.address())
-                                    .build())
-                            .toList());
+            node.open(members, moved.get().stream().map(Member::toPeer).toList());
             return node;
         } catch (CompletionException e) {
             node.abandon();

@@ -52,10 +52,7 @@ public final class RemoteQueries implements AutoCloseable {
             return;
         }
         List<RaftPeer> found = configured.all().stream()
-                .map(member -> RaftPeer.newBuilder()
-                        .setId(member.id())
-                        .setAddress(member.address())
-                        .build())
+                .map(RaftMembers.Member::toPeer)
                 .filter(this::isRemote)
                 .flatMap(this::askForVoters)
                 .filter(this::isRemote)

@@ -228,10 +228,7 @@ public final class MetadataRecovery {
     }
 
     private boolean isMajority(List<String> ids) {
-        return !voterSets().isEmpty()
-                && voterSets().stream()
-                        .allMatch(voters ->
-                                2 * voters.stream().filter(ids::contains).count() > voters.size());
+        return !voterSets().isEmpty() && StoppedPeer.isMajority(ids, voterSets());
     }
 
     private String process() {

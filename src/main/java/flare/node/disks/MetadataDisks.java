@@ -51,7 +51,6 @@ public final class MetadataDisks implements DiskSet, AutoCloseable {
         this.directories = Stream.concat(data.directories().stream(), metadataDirs.stream())
                 .toList();
         DaemonThreads.start("metadata-dir", this::warnOfUnlisted);
-
         for (Path directory : metadataDirs) {
             SpaceReserve reserve = new SpaceReserve(directory);
             AtomicBoolean checked = new AtomicBoolean();

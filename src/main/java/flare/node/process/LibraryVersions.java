@@ -1,5 +1,6 @@
 package flare.node.process;
 
+import flare.model.FlareException;
 import flare.util.Json;
 import java.io.IOException;
 import java.io.InputStream;
@@ -7,13 +8,11 @@ import java.io.UncheckedIOException;
 import java.net.URL;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /** Finds the libraries that an embedding application has replaced with other versions, to explain linkage errors. */
 public final class LibraryVersions {
@@ -36,7 +35,7 @@ public final class LibraryVersions {
 
     /** Returns a message that names the libraries, if the failure is a linkage error and some of them differ. */
     public Optional<String> explain(Throwable failure) {
-        return Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
+        return FlareException.causes(failure)
                 .limit(MAX_CAUSES)
                 .filter(cause -> (cause instanceof LinkageError && !(cause instanceof UnsatisfiedLinkError))
                         || cause instanceof ClassNotFoundException

@@ -1,6 +1,7 @@
 package flare.node.process;
 
 import flare.StartFailedException;
+import flare.model.FlareException;
 import flare.util.io.IoReason;
 import java.io.IOException;
 import java.net.BindException;
@@ -60,14 +61,10 @@ public enum ListenPort {
     }
 
     private static boolean isInUse(Throwable failure) {
-        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
-            if (cause instanceof BindException
-                    && String.valueOf(cause.getMessage())
-                            .toLowerCase(Locale.ROOT)
-                            .contains("in use")) {
-                return true;
-            }
-        }
-        return false;
+        return FlareException.causes(failure)
+                .filter(BindException.class::isInstance)
+                .anyMatch(cause -> String.valueOf(cause.getMessage())
+                        .toLowerCase(Locale.ROOT)
+                        .contains("in use"));
     }
 }

@@ -59,7 +59,8 @@ public final class Buckets {
             return lookUp(name).thenCompose(action);
         }
         return action.apply(cached).exceptionallyCompose(failure -> {
-            if (!Failures.is(Fault.NO_SUCH_BUCKET, failure) && !Failures.is(Fault.ENCRYPTION_WANTED, failure)) {
+            if (!FlareException.hasFault(failure, Fault.NO_SUCH_BUCKET)
+                    && !FlareException.hasFault(failure, Fault.ENCRYPTION_WANTED)) {
                 return CompletableFuture.failedFuture(failure);
             }
             cache.remove(name, cached);

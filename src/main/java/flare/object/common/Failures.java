@@ -5,7 +5,6 @@ import flare.model.Fault;
 import flare.model.FlareException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import org.jspecify.annotations.Nullable;
 
 /** Converts failures of stages and streams into the {@link FlareException}s that the service interfaces specify. */
 public final class Failures {
@@ -25,9 +24,5 @@ public final class Failures {
 
     public static <T> CompletionStage<T> converting(CompletionStage<T> stage) {
         return stage.exceptionallyCompose(failure -> CompletableFuture.failedFuture(convert(failure)));
-    }
-
-    public static boolean is(Fault fault, @Nullable Throwable failure) {
-        return failure != null && FlareException.hasFault(failure, fault);
     }
 }

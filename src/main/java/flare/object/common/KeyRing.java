@@ -117,7 +117,7 @@ public final class KeyRing implements EncryptionKeys {
         return refreshIfDue()
                 .thenCompose(found -> found.current(name).isEmpty() && defaults.isCreatedOnUse(name)
                         ? addVersion(name, 1, MAX_ATTEMPTS)
-                                .exceptionallyCompose(failure -> Failures.is(Fault.KMS_KEY_EXISTS, failure)
+                                .exceptionallyCompose(failure -> FlareException.hasFault(failure, Fault.KMS_KEY_EXISTS)
                                         ? refresh()
                                         : CompletableFuture.failedStage(failure))
                         : CompletableFuture.completedStage(found));
@@ -217,7 +217,7 @@ public final class KeyRing implements EncryptionKeys {
                     keys.add(masterKeys.create(name, wrappingKey));
                     return set(keys, found.known().revision(), false);
                 })
-                .exceptionallyCompose(failure -> attempts > 1 && Failures.is(Fault.CONFLICT, failure)
+                .exceptionallyCompose(failure -> attempts > 1 && FlareException.hasFault(failure, Fault.CONFLICT)
                         ? addVersion(name, maxVersions, attempts - 1)
                         : CompletableFuture.failedStage(failure));
     }
@@ -228,7 +228,7 @@ public final class KeyRing implements EncryptionKeys {
      */
     private CompletionStage<KeySnapshot> set(List<MasterKey> keys, long revision, boolean acceptConcurrent) {
         return metadata.submit(new Command.SetMasterKeys(keys, revision))
-                .exceptionallyCompose(failure -> acceptConcurrent && Failures.is(Fault.CONFLICT, failure)
+                .exceptionallyCompose(failure -> acceptConcurrent && FlareException.hasFault(failure, Fault.CONFLICT)
                         ? CompletableFuture.completedStage(new Command.Done())
                         : CompletableFuture.failedStage(failure))
                 .thenCompose(done -> refresh())

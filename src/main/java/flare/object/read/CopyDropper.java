@@ -11,7 +11,6 @@ import flare.model.FlareException;
 import flare.model.NodeId;
 import flare.model.layout.ChunkRecord;
 import flare.model.layout.Stripe;
-import flare.object.common.Failures;
 import flare.object.common.ObjectEnvironment;
 import flare.object.common.ObjectMetrics;
 import flare.util.Futures;
@@ -187,7 +186,7 @@ public final class CopyDropper implements DamageReport {
                 .metadata()
                 .submit(drop)
                 .thenApply(done -> DROPPED)
-                .exceptionallyCompose(failure -> Failures.is(Fault.CONFLICT, failure)
+                .exceptionallyCompose(failure -> FlareException.hasFault(failure, Fault.CONFLICT)
                         ? CompletableFuture.completedFuture(KEPT)
                         : CompletableFuture.failedFuture(failure));
     }

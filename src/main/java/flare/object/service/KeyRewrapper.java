@@ -3,8 +3,6 @@ package flare.object.service;
 import flare.metadata.Command;
 import flare.metadata.Metadata;
 import flare.metadata.Query;
-import flare.model.Fault;
-import flare.model.FlareException;
 import flare.model.ObjectInfo;
 import flare.model.encryption.WrappedKey;
 import flare.object.Encryption;
@@ -30,12 +28,7 @@ final class KeyRewrapper {
     CompletionStage<Command.NewKeys> rewrap(CopySource source, ObjectInfo sourceInfo, Encryption encryption) {
         return metadata.read(new Query.ListContentKeys(source.bucket(), source.key(), source.version()))
                 .thenCompose(found -> {
-                    if (found.version() != sourceInfo.version()) {
-                        throw new FlareException(
-                                Fault.CONFLICT,
-                                "The copy source " + source.key() + " changed from version " + sourceInfo.version()
-                                        + " to " + found.version() + " during the copy");
-                    }
+                    SourceChecksums.requireUnchanged(source, sourceInfo, found.version());
                     List<WrappedKey> all = new ArrayList<>(found.keys());
                     sourceInfo.extras().encryption().ifPresent(all::add);
                     return keys.unwrapper(all, source.customerKey())

@@ -26,7 +26,6 @@ import flare.object.ObjectService.CopySource;
 import flare.object.ObjectService.ObjectRead;
 import flare.object.ObjectService.PutRequest;
 import flare.object.common.Buckets;
-import flare.object.common.Failures;
 import flare.object.common.KeyRing;
 import flare.object.common.ObjectEnvironment;
 import flare.object.read.ReadPath;
@@ -276,7 +275,7 @@ final class ServerSideCopy {
     /** If the source is a delete marker, converts the error to INVALID_REQUEST, as S3 does. */
     private static CompletionStage<ObjectInfo> convertSourceError(Throwable failure) {
         return CompletableFuture.failedFuture(
-                Failures.is(Fault.METHOD_NOT_ALLOWED, failure)
+                FlareException.hasFault(failure, Fault.METHOD_NOT_ALLOWED)
                         ? new FlareException(
                                 Fault.INVALID_REQUEST,
                                 "The source of a copy cannot be a delete marker: "
@@ -301,7 +300,7 @@ final class ServerSideCopy {
                     CustomerKey.require(sourceInfo.extras().encryption(), source.customerKey());
                     return action.apply(sourceInfo);
                 })
-                .exceptionallyCompose(failure -> attempts > 1 && Failures.is(Fault.CONFLICT, failure)
+                .exceptionallyCompose(failure -> attempts > 1 && FlareException.hasFault(failure, Fault.CONFLICT)
                         ? attempt(source, action, attempts - 1)
                         : CompletableFuture.failedFuture(failure));
     }

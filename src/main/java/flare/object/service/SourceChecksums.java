@@ -45,14 +45,19 @@ final class SourceChecksums {
     /** Opens exactly the version that was checked. Fails with CONFLICT if the source has changed. */
     CompletionStage<ObjectRead> read(CopySource source, ObjectInfo sourceInfo, Optional<ByteRange> range) {
         return reads.get(source, opened -> {
-            if (opened.info().version() != sourceInfo.version()) {
-                throw new FlareException(
-                        Fault.CONFLICT,
-                        "The copy source " + source.key() + " changed from version " + sourceInfo.version() + " to "
-                                + opened.info().version() + " during the copy");
-            }
+            requireUnchanged(source, sourceInfo, opened.info().version());
             return range;
         });
+    }
+
+    /** Throws CONFLICT unless the source still has the version that was checked. */
+    static void requireUnchanged(CopySource source, ObjectInfo checked, long version) {
+        if (version != checked.version()) {
+            throw new FlareException(
+                    Fault.CONFLICT,
+                    "The copy source " + source.key() + " changed from version " + checked.version() + " to " + version
+                            + " during the copy");
+        }
     }
 
     private CompletionStage<Checksum> computed(ObjectRead read, ChecksumAlgorithm algorithm) {

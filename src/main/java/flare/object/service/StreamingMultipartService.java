@@ -118,10 +118,10 @@ final class StreamingMultipartService implements MultipartService {
                         .exceptionallyCompose(
                                 // A part was replaced concurrently. The new part may still match the request, so
                                 // validate again.
-                                failure -> Failures.is(Fault.INVALID_PART, failure) && attempts > 1
+                                failure -> FlareException.hasFault(failure, Fault.INVALID_PART) && attempts > 1
                                         ? complete(request, attempts - 1)
                                         : CompletableFuture.failedFuture(failure)))
-                .exceptionallyCompose(failure -> Failures.is(Fault.NO_SUCH_UPLOAD, failure)
+                .exceptionallyCompose(failure -> FlareException.hasFault(failure, Fault.NO_SUCH_UPLOAD)
                         ? completed(request.upload())
                         : CompletableFuture.failedFuture(failure));
     }

@@ -1,8 +1,8 @@
 package flare.object.write;
 
 import flare.model.Fault;
+import flare.model.FlareException;
 import flare.model.layout.Coding;
-import flare.object.common.Failures;
 import java.time.Duration;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -27,7 +27,7 @@ final class CodingPause {
 
     /** @param failure null if the stripes were stored */
     void record(Coding scheme, @Nullable Throwable failure) {
-        if (failure != null && scheme.parity() == scheme.requiredSpares() && Failures.is(Fault.UNAVAILABLE, failure)) {
+        if (scheme.parity() == scheme.requiredSpares() && FlareException.hasFault(failure, Fault.UNAVAILABLE)) {
             endNanos = nanos.getAsLong() + LENGTH.toNanos();
         }
     }

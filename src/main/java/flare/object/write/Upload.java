@@ -17,7 +17,6 @@ import flare.model.layout.ChunkRecord;
 import flare.model.layout.CodingPolicy;
 import flare.model.layout.Stripe;
 import flare.object.BodyChecks;
-import flare.object.common.Failures;
 import flare.object.common.ObjectEnvironment;
 import flare.object.common.ObjectMetrics;
 import flare.telemetry.CrashPoint;
@@ -374,7 +373,7 @@ final class Upload {
             attempts.reportUnused(environment.metadata().session(), leased, stored.chunks(), settings.commitTimeout());
         } else if (!outcomeUnknown) {
             abandon();
-        } else if (Failures.is(Fault.UNAVAILABLE, failure)) {
+        } else if (FlareException.hasFault(failure, Fault.UNAVAILABLE)) {
             // The session has ended, so the blob can no longer be committed. However, an earlier commit may have
             // succeeded, so the blob must not be abandoned. The orphan sweep deletes the copies of uncommitted blobs.
             settle(leased);

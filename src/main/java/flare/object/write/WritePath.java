@@ -318,7 +318,7 @@ public final class WritePath {
             return CompletableFuture.completedFuture(bucket);
         }
         return environment.metadata().read(new Query.StatObject(bucket, key)).handle((info, failure) -> {
-            if (failure != null && !Failures.is(Fault.NO_SUCH_KEY, failure)) {
+            if (failure != null && !FlareException.hasFault(failure, Fault.NO_SUCH_KEY)) {
                 throw Failures.convert(failure);
             }
             if (!WriteConditions.areMet(condition, Optional.ofNullable(info))) {
