@@ -50,13 +50,13 @@ record GoldenLogins(MockProvider provider, URI objects, URI admin) {
         assertThat(Admin.send(HttpRequest.newBuilder(admin.resolve(DORA))).toString())
                 .contains("readonly")
                 .doesNotContain("writeonly");
-        assertRejected();
+        assertRejected("sessions were ended");
     }
 
-    /** Checks the tokens that get no session. The server needs no write for this. */
-    void assertRejected() throws Exception {
+    /** Checks the tokens that get no session. The login of an existing user needs a write, so a full disk can be the reason. */
+    void assertRejected(String reason) throws Exception {
         assertThat(logIn("emil")).contains("<Error>", "was removed");
-        assertThat(logIn("fred")).contains("<Error>", "sessions were ended");
+        assertThat(logIn("fred")).contains("<Error>", reason);
     }
 
     /** Returns the issue time up to which the server rejects the person's tokens. */
@@ -80,10 +80,14 @@ record GoldenLogins(MockProvider provider, URI objects, URI admin) {
 
     private String logIn(String subject, String name, Instant issued) throws Exception {
         String token = provider.token(Map.of(
-                "sub", subject,
-                "preferred_username", name,
-                "iat", issued.getEpochSecond(),
-                "policy", "readonly,writeonly"));
+                "sub",
+                subject,
+                "preferred_username",
+                name,
+                "iat",
+                issued.getEpochSecond(),
+                "policy",
+                "readonly,writeonly"));
         URI call = objects.resolve("/?Action=AssumeRoleWithWebIdentity&WebIdentityToken=" + token);
         return HTTP.send(HttpRequest.newBuilder(call).build(), BodyHandlers.ofString())
                 .body();

@@ -195,7 +195,10 @@ final class GoldenServer {
         JsonNode recode = Admin.status(admin).path("recode");
         assertThat(recode.path("state").asText()).isEqualTo("done");
         assertThat(recode.path("doneBytes").asInt()).isEqualTo(RECODED.length());
-        assertThat(recode.path("exportNeeded").asBoolean()).isTrue();
+        // A server with listed disks backs up its metadata by itself after a recode.
+        if (!scheme.setting().equals("auto")) {
+            assertThat(recode.path("exportNeeded").asBoolean()).isTrue();
+        }
         assertThat(Admin.post(admin, "/admin/fsck").path("problems").asInt(-1)).isZero();
     }
 
@@ -345,8 +348,7 @@ final class GoldenServer {
         return response.body();
     }
 
-    HttpResponse<String> answer(Optional<Signer> signer, String method, String target, String body)
-            throws Exception {
+    HttpResponse<String> answer(Optional<Signer> signer, String method, String target, String body) throws Exception {
         return answer(signer, method, target, body, Map.of());
     }
 

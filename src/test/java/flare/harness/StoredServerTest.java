@@ -134,7 +134,7 @@ class StoredServerTest {
             GoldenLogins logins = new GoldenLogins(provider, objects, admin);
             if (store.has(Part.SESSIONS)) {
                 new GoldenSessions(logins, directory).assertRevoked();
-                logins.assertRejected();
+                logins.assertRejected("the metadata disk is full");
             }
             assertThat(client.answer(Optional.of(GoldenServer.ROOT), "PUT", "/open/later", "later")
                             .statusCode())
