@@ -25,7 +25,6 @@ import picocli.CommandLine.Parameters;
         },
         footerHeading = "%nExamples:%n",
         footer = {"  flare apply state.conf --dry-run", "  flare apply state.conf"})
-@SuppressWarnings("NullAway.Init") // set by picocli
 final class ApplyCommand implements Callable<Integer> {
 
     @Mixin

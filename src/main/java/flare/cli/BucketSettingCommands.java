@@ -39,7 +39,6 @@ final class BucketSettingCommands {
     @Command(
             name = "show",
             description = {"Show a bucket's settings.", "With SETTING, print that setting's full S3 document."})
-    @SuppressWarnings("NullAway.Init") // set by picocli
     static final class Show implements Runnable {
 
         @Spec
@@ -82,7 +81,6 @@ final class BucketSettingCommands {
                 "FILE contains the setting as S3 XML or AWS CLI JSON. Use '-' for standard input."
             },
             footerHeading = "%nSettings and their values:%n")
-    @SuppressWarnings("NullAway.Init") // set by picocli
     static final class Set implements Runnable {
 
         private CommandSpec spec;

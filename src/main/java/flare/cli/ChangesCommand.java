@@ -28,7 +28,6 @@ import picocli.CommandLine.Parameters;
             "  flare changes photos                        Print all retained changes",
             "  flare changes photos --after now --follow   Print changes as they happen"
         })
-@SuppressWarnings("NullAway.Init") // set by picocli
 final class ChangesCommand implements Callable<Integer> {
 
     private static final int WAIT_SECONDS = 20;

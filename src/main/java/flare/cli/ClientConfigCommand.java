@@ -36,7 +36,6 @@ import picocli.CommandLine.Spec;
             "  flare client-config rclone --endpoint https://s3.example.com --virtual-host",
             "  flare client-config curl --show-secret --bucket photos",
         })
-@SuppressWarnings("NullAway.Init") // set by picocli
 final class ClientConfigCommand implements Callable<Integer> {
 
     /** The placeholder for a secret key that is hidden or unknown. */

@@ -36,7 +36,6 @@ import picocli.CommandLine.Parameters;
             "  flare cluster forget api-3 --dir /tmp/c      Drop a node after 'raft remove'",
             "  flare cluster down --dir /tmp/c              Stop it; 'up' resumes it"
         })
-@SuppressWarnings("NullAway.Init") // set by picocli
 final class ClusterCommand extends CommandGroup {
 
     private static final String DEFAULT_WAIT_SECONDS = "180";

@@ -27,7 +27,6 @@ import picocli.CommandLine.Option;
             "",
             "Exit status: 0 no check failed, 1 a check failed, 2 usage error, 3 server or leader unreachable."
         })
-@SuppressWarnings("NullAway.Init") // set by picocli
 final class DoctorCommand implements Callable<Integer> {
 
     @Mixin

@@ -65,7 +65,6 @@ import picocli.CommandLine.UnmatchedArgumentException;
 public final class FlareCommand implements Runnable {
 
     @Spec
-    @SuppressWarnings("NullAway.Init") // set by picocli
     private CommandSpec spec;
 
     // Every subcommand inherits these two options. The order puts them first in the help of a command that is not

@@ -49,7 +49,6 @@ import picocli.CommandLine.Spec;
                     + "problems were found or the check is incomplete; 2 for a usage error; 3 if the server is "
                     + "unreachable."
         })
-@SuppressWarnings("NullAway.Init") // set by picocli
 final class FsckCommand implements Callable<Integer> {
 
     private static final String DISKS = "/admin/fsck/disks";

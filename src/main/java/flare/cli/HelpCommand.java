@@ -15,7 +15,6 @@ import picocli.CommandLine.Spec;
         name = "help",
         helpCommand = true,
         description = "Show the help for a command, such as 'flare help user key add'.")
-@SuppressWarnings("NullAway.Init") // set by picocli
 final class HelpCommand implements Runnable {
 
     @Spec

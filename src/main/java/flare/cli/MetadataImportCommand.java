@@ -36,7 +36,6 @@ import picocli.CommandLine.Spec;
 final class MetadataImportCommand implements Runnable {
 
     @Spec
-    @SuppressWarnings("NullAway.Init") // set by picocli
     private CommandSpec spec;
 
     @Option(names = "--json", description = "Print the output as JSON.")
@@ -46,7 +45,6 @@ final class MetadataImportCommand implements Runnable {
     private @Nullable Path dataDir;
 
     @Mixin
-    @SuppressWarnings("NullAway.Init") // set by picocli
     private RestoredPeerOptions naming;
 
     @Option(
@@ -75,7 +73,6 @@ final class MetadataImportCommand implements Runnable {
             paramLabel = "FILE",
             description =
                     "Backup file, a directory with scheduled backups, or 'latest' for the server's newest scheduled backup.")
-    @SuppressWarnings("NullAway.Init") // set by picocli
     private Path file;
 
     @Parameters(

@@ -22,7 +22,6 @@ import picocli.CommandLine.Option;
             "  flare protect              Show the progress, and wait",
             "  flare protect --dry-run    Show the current state"
         })
-@SuppressWarnings("NullAway.Init") // set by picocli
 final class ProtectCommand implements Runnable {
     private static final String REPAIR = "/admin/repair";
 

@@ -17,7 +17,6 @@ import picocli.CommandLine.Mixin;
             "  flare reclaim   Free space without waiting for flare.data.trash-ttl",
             "  flare space     Show why space has not been freed yet"
         })
-@SuppressWarnings("NullAway.Init") // set by picocli
 final class ReclaimCommand implements Callable<Integer> {
 
     @Mixin

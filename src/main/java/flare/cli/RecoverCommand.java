@@ -39,7 +39,6 @@ final class RecoverCommand implements Runnable {
             "In a cluster, first run 'flare metadata set-aside' on the other machines (docs/recovery.md).";
 
     @Spec
-    @SuppressWarnings("NullAway.Init") // set by picocli
     private CommandSpec spec;
 
     @Option(names = "--accept-data-loss", description = "Recover even though the last writes may be missing.")

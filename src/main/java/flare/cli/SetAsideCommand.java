@@ -24,7 +24,6 @@ import picocli.CommandLine.Spec;
 final class SetAsideCommand implements Runnable {
 
     @Spec
-    @SuppressWarnings("NullAway.Init") // set by picocli
     private CommandSpec spec;
 
     @Option(names = "--confirm", description = "Give up the writes that only this metadata has.")

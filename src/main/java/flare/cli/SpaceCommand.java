@@ -24,7 +24,6 @@ import picocli.CommandLine.Option;
             "  flare space --after photos            Show buckets after this name",
             "  flare space --json --limit 10000      Print JSON; 'next' names the next page"
         })
-@SuppressWarnings("NullAway.Init") // set by picocli
 final class SpaceCommand implements Runnable {
 
     @Mixin

@@ -28,7 +28,6 @@ import picocli.CommandLine.Option;
             "  flare status --admin http://10.0.0.2:8001                Remote server",
             "  flare status --json | jq '.workers[] | select(.alarm)'   Only alarms"
         })
-@SuppressWarnings("NullAway.Init") // set by picocli
 final class StatusCommand implements Callable<Integer> {
 
     @Mixin

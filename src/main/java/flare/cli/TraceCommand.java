@@ -49,7 +49,6 @@ import picocli.CommandLine.TypeConversionException;
             "  flare trace --slower-than 500ms         Show slow requests",
             "  flare trace --json --for 1m > trace.jsonl"
         })
-@SuppressWarnings("NullAway.Init") // set by picocli
 final class TraceCommand implements Callable<Integer> {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
 

@@ -6,7 +6,6 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
 @Command(name = "version", description = "Print the version of Flare.")
-@SuppressWarnings("NullAway.Init") // set by picocli
 final class VersionCommand implements Runnable {
 
     @Spec

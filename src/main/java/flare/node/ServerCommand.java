@@ -52,7 +52,6 @@ public final class ServerCommand implements Callable<Integer> {
     private static final Duration EXIT_WAIT = Duration.ofSeconds(5);
 
     @Spec
-    @SuppressWarnings("NullAway.Init") // set by picocli
     private CommandSpec spec;
 
     @Parameters(

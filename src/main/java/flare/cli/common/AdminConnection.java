@@ -35,7 +35,6 @@ public final class AdminConnection {
             defaultValue = "${env:FLARE_ADMIN:-http://127.0.0.1:${env:FLARE_ADMIN_PORT:-8001}}",
             description =
                     "URL of the admin API (default: FLARE_ADMIN, or 127.0.0.1 with FLARE_ADMIN_PORT or port 8001).")
-    @SuppressWarnings("NullAway.Init") // set by picocli
     private String admin;
 
     @Option(
@@ -51,7 +50,6 @@ public final class AdminConnection {
     private boolean json;
 
     @Spec(Spec.Target.MIXEE)
-    @SuppressWarnings("NullAway.Init") // set by picocli
     private CommandSpec command;
 
     private String notFoundHint = "";

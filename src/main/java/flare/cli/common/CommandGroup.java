@@ -10,7 +10,6 @@ import picocli.CommandLine.Spec;
 public abstract class CommandGroup implements Runnable {
 
     @Spec
-    @SuppressWarnings("NullAway.Init") // set by picocli
     protected CommandSpec spec;
 
     @Override

@@ -32,7 +32,6 @@ final class ExportKeyCommand implements Runnable {
     private static final String STDOUT = "-";
 
     @Spec
-    @SuppressWarnings("NullAway.Init") // set by picocli
     private CommandSpec spec;
 
     @Parameters(index = "0", paramLabel = "FILE", description = "A new file, or - for standard output.")

@@ -52,7 +52,6 @@ import picocli.CommandLine.Spec;
             "",
             "The exit status is 0 only if the report lists nothing as missing."
         })
-@SuppressWarnings("NullAway.Init") // set by picocli
 public final class ImportCommand implements Callable<Integer> {
 
     private static final int MAX_PARALLELISM = 128;

@@ -57,7 +57,6 @@ final class TargetArguments {
     private @Nullable List<String> unexpected;
 
     @Spec(Spec.Target.MIXEE)
-    @SuppressWarnings("NullAway.Init") // set by picocli
     private CommandSpec command;
 
     private boolean hasReadStandardInput;

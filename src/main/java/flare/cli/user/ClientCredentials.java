@@ -37,7 +37,6 @@ final class ClientCredentials {
     private @Nullable String secret;
 
     @Spec(Spec.Target.MIXEE)
-    @SuppressWarnings("NullAway.Init") // set by picocli
     private CommandSpec command;
 
     @Nullable

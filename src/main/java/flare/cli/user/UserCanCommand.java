@@ -30,7 +30,6 @@ import picocli.CommandLine.Parameters;
             "",
             "Exit status: 0 allowed, 1 denied, 2 invalid question or other error, 3 server unreachable."
         })
-@SuppressWarnings("NullAway.Init") // set by picocli
 final class UserCanCommand implements Callable<Integer> {
 
     @Mixin

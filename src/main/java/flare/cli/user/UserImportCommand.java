@@ -30,7 +30,6 @@ import picocli.CommandLine.Parameters;
             "  flare user import old-iam-info.zip --dry-run",
             "  flare user import old-iam-info.zip --root-user minioadmin"
         })
-@SuppressWarnings("NullAway.Init") // set by picocli
 final class UserImportCommand implements Callable<Integer> {
 
     @Mixin
