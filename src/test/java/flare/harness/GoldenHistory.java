@@ -35,7 +35,8 @@ record GoldenHistory(GoldenServer server, URI admin) {
         awaitContent("/history-fork/overwritten", FORKED);
         server.put("/history-fork/own", "only in the fork");
         server.put("/history/overwritten", "newer");
-        server.answer(Optional.of(ROOT), "PUT", "/history/after?renameObject", "", Map.of("x-amz-rename-source", "before"));
+        server.answer(
+                Optional.of(ROOT), "PUT", "/history/after?renameObject", "", Map.of("x-amz-rename-source", "before"));
         for (String bucket : List.of("history", DELETED_BUCKET)) {
             server.put("/" + bucket + "/deleted", DELETED);
             server.send(ROOT, "DELETE", "/" + bucket + "/deleted", "");
@@ -44,7 +45,8 @@ record GoldenHistory(GoldenServer server, URI admin) {
     }
 
     void assertIntact() throws Exception {
-        assertThat(GoldenServer.all("Key", server.read("/history?list-type=2"))).containsExactly("after", "overwritten");
+        assertThat(GoldenServer.all("Key", server.read("/history?list-type=2")))
+                .containsExactly("after", "overwritten");
         assertThat(server.read("/history/after")).isEqualTo("renamed");
         assertThat(server.read("/history/overwritten")).isEqualTo("newer");
         assertThat(GoldenServer.all("Key", server.read("/history-fork?list-type=2")))
@@ -66,7 +68,8 @@ record GoldenHistory(GoldenServer server, URI admin) {
 
     private void undoLastChange(String bucket, String key, String content) throws IOException {
         String query = "?bucket=" + bucket + "&key=" + key;
-        String point = Admin.send(HttpRequest.newBuilder(admin.resolve("/admin/history/changes" + query + "&group=none")))
+        String point = Admin.send(
+                        HttpRequest.newBuilder(admin.resolve("/admin/history/changes" + query + "&group=none")))
                 .findPath("pointBefore")
                 .asText();
         // A bucket runs one job at a time, and the last one may still be finishing.
@@ -77,6 +80,7 @@ record GoldenHistory(GoldenServer server, URI admin) {
     }
 
     private void awaitContent(String target, String content) {
-        await().atMost(LIMIT).untilAsserted(() -> assertThat(server.read(target)).isEqualTo(content));
+        await().atMost(LIMIT)
+                .untilAsserted(() -> assertThat(server.read(target)).isEqualTo(content));
     }
 }

@@ -29,7 +29,11 @@ record GoldenKeys(GoldenServer server, URI admin) {
         change("rotate", "payroll");
         server.put(PATH + "/second", "second version");
         server.answer(
-                Optional.of(ROOT), "PUT", PATH + "/archived", "archived", Map.of(ALGORITHM, "aws:kms", KEY_ID, "archive"));
+                Optional.of(ROOT),
+                "PUT",
+                PATH + "/archived",
+                "archived",
+                Map.of(ALGORITHM, "aws:kms", KEY_ID, "archive"));
         change("disable", "archive");
     }
 

@@ -136,9 +136,12 @@ enum GoldenStore {
     /** Returns the settings for the logins of {@link GoldenLogins}. */
     static Map<String, String> providerSettings(MockProvider provider) {
         return Map.of(
-                "flare.oidc.corp.issuer", provider.issuer(),
-                "flare.oidc.corp.audience", MockProvider.CLIENT_ID,
-                "flare.oidc.corp.policy-claim", "policy");
+                "flare.oidc.corp.issuer",
+                provider.issuer(),
+                "flare.oidc.corp.audience",
+                MockProvider.CLIENT_ID,
+                "flare.oidc.corp.policy-claim",
+                "policy");
     }
 
     /** Checks all objects and settings, and changes none of them. */

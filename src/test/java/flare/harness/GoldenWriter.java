@@ -129,7 +129,8 @@ record GoldenWriter(GoldenStore store, Path directory, MockProvider provider) {
         server.start();
         await().atMost(LIMIT)
                 .pollInterval(Duration.ofSeconds(1))
-                .failFast(() -> assertThat(server.isAlive()).as(server.logTail()).isTrue())
+                .failFast(
+                        () -> assertThat(server.isAlive()).as(server.logTail()).isTrue())
                 .until(server::isReady);
     }
 
