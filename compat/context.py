@@ -27,6 +27,16 @@ def answers(url):
         return False
 
 
+def check_answers(steps, before, after):
+    """A server that failed inside, or had to ask for patience, shows here even where the client tried again."""
+    new = {k: n - before.get(k, 0) for k, n in after.items() if n > before.get(k, 0)}
+    missing = sorted(f"{operation} {n:.0f} times" for (operation, status), n in new.items() if status == 501)
+    with steps("the server answered nothing with 5xx but 501" + (f" ({', '.join(missing)})" if missing else "")):
+        bad = [f"{operation} {status}: {n:.0f}" for (operation, status), n in new.items() if status >= 500 and status != 501]
+        if bad:
+            raise AssertionError(", ".join(sorted(bad)))
+
+
 class Context:
     def __init__(self, server, steps, work, installed, sizes, name):
         self.server, self.step, self.work, self.installed = server, steps, work, installed

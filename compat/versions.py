@@ -8,6 +8,7 @@ PYTHON = {
     "compose": ["pyyaml==6.0.3"],
     "minio": ["minio==7.2.20"],
     "pyarrow": ["pyarrow==26.0.1"],
+    "spark": ["pyspark==4.3.0"],
     "deltalake": ["deltalake==1.7.0", "polars==2.2.0"],
     "chdb": ["chdb==4.5.1"],
     "pyiceberg": ["pyiceberg[pyarrow,sql-sqlite]==0.12.0"],
@@ -27,6 +28,8 @@ CONDA = {
     "release": ["actionlint==1.7.12", "shellcheck==0.11.0", "kubernetes-helm==4.2.0"],
     "kubernetes": ["kubernetes-server==1.34.3", "kubernetes-client==1.34.3", "kubernetes-helm==4.2.0", "etcd==3.4.16"],
     "postgresql": ["postgresql==18.6"],
+    # Debian 12's pgBackRest supports no later PostgreSQL, so a single "=" keeps this version with --newest too.
+    "pgbackrest": ["postgresql=15.18"],
     "duckdb": ["duckdb==1.5.1", "duckdb-extension-httpfs==1.5.1"],
 }
 # The servers from Maven Central.

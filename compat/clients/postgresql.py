@@ -10,14 +10,20 @@ from steps import Failure, Skip, equal
 
 NAME = "postgresql"
 ROWS = 50_000
+CREATE_TABLE = f"CREATE TABLE orders AS SELECT id, md5(id::text) || ' ü' AS note FROM generate_series(1, {ROWS}) AS id"
 # What is in the table, in one value.
 CONTENT = "SELECT count(*), md5(string_agg(id || ':' || note, ',' ORDER BY id)) FROM orders"
 
 
 def install():
+    return install_server("postgresql"), os.path.dirname(packages.python("barman", "barman"))
+
+
+def install_server(environment: str) -> str:
+    """Returns the directory with the PostgreSQL programs of an environment in versions.CONDA."""
     if subprocess.run([*as_user(), "true"], stderr=subprocess.DEVNULL).returncode != 0:
         raise Skip("PostgreSQL refuses to run as root, and there are no user namespaces here")
-    return os.path.join(packages.conda("postgresql"), "bin"), os.path.dirname(packages.python("barman", "barman"))
+    return os.path.join(packages.conda(environment), "bin")
 
 
 def as_user():
@@ -34,6 +40,9 @@ class Database:
 
     def run(self, program, *arguments):
         return self.c.run(*as_user(), os.path.join(self.programs, program), *arguments)
+
+    def initialize(self) -> None:
+        self.run("initdb", "-D", self.directory, "-A", "trust", "-U", "postgres", "-E", "UTF8", "--no-locale")
 
     def configure(self, **settings):
         with open(os.path.join(self.directory, "postgresql.auto.conf"), "a") as f:
@@ -53,6 +62,12 @@ class Database:
 
     def ask(self, text):
         return self.run("psql", "-h", self.socket, "-U", "postgres", "-AtXc", text).decode().strip()
+
+    def change_rows_and_archive(self) -> None:
+        self.ask("UPDATE orders SET note = 'changed after the backup' WHERE id % 10 = 0")
+        last = self.ask("SELECT pg_walfile_name(pg_current_wal_lsn())")
+        self.ask("SELECT pg_switch_wal()")
+        self.wait_for(f"SELECT coalesce(last_archived_wal, '') >= '{last}' FROM pg_stat_archiver")
 
     def last_words(self):
         with open(self.directory + ".log", errors="replace") as f:
@@ -77,18 +92,15 @@ def job(c):
 
     c.make_bucket()
     first = Database(c, programs, "first")
-    first.run("initdb", "-D", first.directory, "-A", "trust", "-U", "postgres", "-E", "UTF8", "--no-locale")
+    first.initialize()
     first.configure(archive_mode="on", archive_command=f'"{barman}/barman-cloud-wal-archive" {" ".join(encrypted)} {shell} %p')
     with first.running():
         with c.step("back up a database of some rows", needed=True):
-            first.ask(f"CREATE TABLE orders AS SELECT id, md5(id::text) || ' ü' AS note FROM generate_series(1, {ROWS}) AS id")
+            first.ask(CREATE_TABLE)
             cloud("backup", "--immediate-checkpoint", "-h", first.socket, "-U", "postgres", *encrypted, *target)
             equal(len(cloud("backup-list", *target).splitlines()), 2, "lines, the first a heading")
         with c.step("archive the log of what changes afterwards", needed=True):
-            first.ask("UPDATE orders SET note = 'changed after the backup' WHERE id % 10 = 0")
-            last = first.ask("SELECT pg_walfile_name(pg_current_wal_lsn())")
-            first.ask("SELECT pg_switch_wal()")
-            first.wait_for(f"SELECT coalesce(last_archived_wal, '') >= '{last}' FROM pg_stat_archiver")
+            first.change_rows_and_archive()
             c.every_object_has("x-amz-server-side-encryption: AES256")
         wanted = first.ask(CONTENT)
     with c.step("restore both, compare the rows"):
