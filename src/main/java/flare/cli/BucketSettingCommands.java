@@ -83,6 +83,7 @@ final class BucketSettingCommands {
             footerHeading = "%nSettings and their values:%n")
     static final class Set implements Runnable {
 
+        @SuppressWarnings("NullAway.Init") // set by picocli through setSpec
         private CommandSpec spec;
 
         @Mixin
