@@ -312,13 +312,6 @@ public final class RaftMetadata implements Metadata, AutoCloseable {
         return scans.export();
     }
 
-    /** Renews the session now. The renewal also reports this process's abandoned blobs to the leader. */
-    public CompletionStage<Void> renewSession() {
-        CompletableFuture<Void> renewed = new CompletableFuture<>();
-        keeper.tell(new SessionKeeper.RenewNow(renewed));
-        return renewed;
-    }
-
     /** Closes the session, fails all pending commands, and stops the peers. */
     @Override
     public void close() throws IOException {

@@ -35,9 +35,6 @@ final class SessionKeeper extends AbstractBehavior<SessionKeeper.Message> {
     /** Closes the session, completes {@code closed} even on failure, and stops the actor. */
     record Close(CompletableFuture<Void> closed) implements Message {}
 
-    /** Renews immediately to report abandoned blobs. {@code renewed} completes after the next renewal. */
-    record RenewNow(CompletableFuture<Void> renewed) implements Message {}
-
     /** Stops the actor without closing the session. */
     record Stop() implements Message {}
 
@@ -80,8 +77,6 @@ final class SessionKeeper extends AbstractBehavior<SessionKeeper.Message> {
     private long skippableTicks;
 
     private Optional<CompletableFuture<Void>> closing = Optional.empty();
-    private Optional<CompletableFuture<Void>> afterNext = Optional.empty();
-    private Optional<CompletableFuture<Void>> inFlight = Optional.empty();
 
     private SessionKeeper(
             ActorContext<Message> context,
@@ -116,7 +111,6 @@ final class SessionKeeper extends AbstractBehavior<SessionKeeper.Message> {
     public Receive<Message> createReceive() {
         return newReceiveBuilder()
                 .onMessage(Tick.class, tick -> onTick())
-                .onMessage(RenewNow.class, this::onRenewNow)
                 .onMessage(Opened.class, this::onOpened)
                 .onMessage(Renewed.class, this::onRenewed)
                 .onMessage(Failed.class, this::onFailed)
@@ -140,38 +134,23 @@ final class SessionKeeper extends AbstractBehavior<SessionKeeper.Message> {
         return changes.isQuietFor(settings.expireAfter()) && session.isUnused();
     }
 
-    private Behavior<Message> onRenewNow(RenewNow now) {
-        CompletableFuture<Void> renewed = now.renewed;
-        afterNext.ifPresent(earlier -> {
-            var unused = renewed.thenRun(() -> earlier.complete(null));
-        });
-        afterNext = Optional.of(renewed);
-        return step();
-    }
-
     private Behavior<Message> onOpened(Opened opened) {
         busy = false;
         session.opened(opened.session);
         LOG.info("Opened metadata session {}", opened.session);
         CrashPoint.SESSION_OPENED.reached();
-        return afterNext.isPresent() || closing.isPresent() ? step() : this;
+        return closing.isPresent() ? step() : this;
     }
 
     private Behavior<Message> onRenewed(Renewed renewed) {
         busy = false;
         session.renewed(renewed.marks);
-        inFlight.ifPresent(future -> future.complete(null));
-        inFlight = Optional.empty();
-        return renewed.marks.more() || afterNext.isPresent() || closing.isPresent() ? step() : this;
+        return renewed.marks.more() || closing.isPresent() ? step() : this;
     }
 
     private Behavior<Message> onFailed(Failed failed) {
         busy = false;
         skippableTicks = 0;
-        if (afterNext.isEmpty()) {
-            afterNext = inFlight;
-        }
-        inFlight = Optional.empty();
         if (closing.isPresent()) {
             return step();
         }
@@ -221,8 +200,6 @@ final class SessionKeeper extends AbstractBehavior<SessionKeeper.Message> {
         // The leader applies its own session.expire-after, which may be shorter, so the interval also has a fixed
         // limit.
         skippableTicks = isIdle() ? Math.min(idleTicks, MAX_IDLE_TICKS) - 1 : 0;
-        inFlight = afterNext;
-        afterNext = Optional.empty();
         Marks marks = session.marks(MAX_ABANDONED);
         RenewSession renewal =
                 new RenewSession(marks.session(), marks.writeMark(), marks.readMark(), marks.abandoned());

@@ -192,17 +192,6 @@ class SessionKeeperTest {
     }
 
     @Test
-    void renewsAtOnceWhenAsked() throws Exception {
-        open(7);
-        CompletableFuture<Void> renewed = new CompletableFuture<>();
-        keeper.tell(new SessionKeeper.RenewNow(renewed));
-        Submitted renewal = next();
-        assertThat(renewed).isNotDone();
-        renewal.result.complete(new Done());
-        assertThat(renewed).succeedsWithin(Duration.ofSeconds(10));
-    }
-
-    @Test
     void skipsRenewalsOnlyWhileTheClusterAndTheSessionAreIdle() throws Exception {
         open(7);
         signalNanos.addAndGet(Duration.ofHours(1).toNanos());

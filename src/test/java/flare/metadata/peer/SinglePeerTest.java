@@ -89,16 +89,22 @@ public class SinglePeerTest {
     void signalsCommandsButNotSessionRenewals() throws Exception {
         RaftMetadata metadata = startReady();
         CompletableFuture<Boolean> woken = new CompletableFuture<>();
-        metadata.renewSession().toCompletableFuture().get(10, SECONDS);
+        renewSession(metadata);
         // The negative poll time avoids waiting until the startup has settled.
         assertThat(metadata.changes().trySleep(() -> woken.complete(true), ChangeSignal.SETTLE_TIME.negated()))
                 .isTrue();
 
-        metadata.renewSession().toCompletableFuture().get(10, SECONDS);
+        renewSession(metadata);
         assertThat(woken).isNotDone();
 
         create(metadata, 1).get(10, SECONDS);
         assertThat(woken).isDone();
+    }
+
+    private static void renewSession(RaftMetadata metadata) throws Exception {
+        metadata.submit(new Command.RenewSession(metadata.session().id(), 0, 0, List.of()))
+                .toCompletableFuture()
+                .get(10, SECONDS);
     }
 
     @Test
