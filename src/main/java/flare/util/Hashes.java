@@ -2,10 +2,13 @@ package flare.util;
 
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.zip.CRC32C;
+import javax.crypto.Mac;
+import javax.crypto.spec.SecretKeySpec;
 
 /** The JDK's hash functions. Text is hashed as UTF-8. */
 public final class Hashes {
@@ -18,6 +21,17 @@ public final class Hashes {
             return MessageDigest.getInstance(algorithm);
         } catch (NoSuchAlgorithmException e) {
             throw new IllegalStateException(algorithm + " is not available", e);
+        }
+    }
+
+    /** Starts an HMAC with the algorithm of the key, which must be one that every JDK provides. */
+    public static Mac mac(SecretKeySpec key) {
+        try {
+            Mac mac = Mac.getInstance(key.getAlgorithm());
+            mac.init(key);
+            return mac;
+        } catch (GeneralSecurityException e) {
+            throw new IllegalStateException(key.getAlgorithm() + " is not available", e);
         }
     }
 

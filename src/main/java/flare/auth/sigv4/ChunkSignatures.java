@@ -1,5 +1,6 @@
 package flare.auth.sigv4;
 
+import flare.util.Hashes;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.time.Instant;
@@ -16,7 +17,7 @@ final class ChunkSignatures {
 
     private final SigningKey key;
     private final Instant time;
-    private final MessageDigest digest = Sha256.start();
+    private final MessageDigest digest = Hashes.sha256();
     private Signature previous;
     private long chunk;
 

@@ -1,5 +1,6 @@
 package flare.auth.sigv4;
 
+import flare.util.Hashes;
 import java.util.HexFormat;
 
 /** The signed value of {@code x-amz-content-sha256}. */
@@ -20,7 +21,7 @@ public record Payload(String text) {
     }
 
     public static Payload of(byte[] body) {
-        return new Payload(Sha256.hex(Sha256.start().digest(body)));
+        return new Payload(Sha256.hex(Hashes.sha256().digest(body)));
     }
 
     public PayloadMode mode() {

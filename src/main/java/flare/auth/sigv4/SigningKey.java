@@ -1,5 +1,6 @@
 package flare.auth.sigv4;
 
+import flare.util.Hashes;
 import java.time.Instant;
 
 final class SigningKey {
@@ -19,7 +20,7 @@ final class SigningKey {
     }
 
     static String stringToSign(Instant time, String scope, String canonicalRequest) {
-        return head(ALGORITHM, time, scope) + Sha256.hex(canonicalRequest);
+        return head(ALGORITHM, time, scope) + Hashes.sha256Hex(canonicalRequest);
     }
 
     /** @param chunkHash the hex SHA-256 hash of the chunk's bytes */
@@ -31,7 +32,7 @@ final class SigningKey {
 
     /** @param lines each trailer as {@code name:value}, followed by a line feed */
     Signature signTrailer(Instant time, Signature previous, String lines) {
-        return sign(head("AWS4-HMAC-SHA256-TRAILER", time, scope) + previous.text() + "\n" + Sha256.hex(lines));
+        return sign(head("AWS4-HMAC-SHA256-TRAILER", time, scope) + previous.text() + "\n" + Hashes.sha256Hex(lines));
     }
 
     Signature sign(String text) {

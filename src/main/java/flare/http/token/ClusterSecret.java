@@ -2,10 +2,10 @@ package flare.http.token;
 
 import flare.config.NodeSettings;
 import flare.http.tls.NodeCertificate;
+import flare.util.Hashes;
+import flare.util.KeyWrap;
 import flare.util.io.SecretFile;
 import java.nio.charset.StandardCharsets;
-import java.security.GeneralSecurityException;
-import java.security.InvalidKeyException;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.HexFormat;
@@ -14,8 +14,6 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import javax.crypto.Cipher;
-import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
@@ -30,7 +28,6 @@ public final class ClusterSecret {
 
     private static final String ALGORITHM = "HmacSHA256";
     private static final String AES = "AES";
-    private static final String WRAP = "AESWrap";
     private static final int RANDOM_BYTES = 32;
     private static final int FINGERPRINT_BYTES = 4;
     /** Of the secrets with 32 random hexadecimal digits, fewer than one in ten million have fewer different digits. */
@@ -183,30 +180,14 @@ public final class ClusterSecret {
 
     /** Encrypts a key for another process of the cluster with AES key wrap (RFC 3394). */
     public byte[] wrap(byte[] key) {
-        try {
-            Cipher cipher = Cipher.getInstance(WRAP);
-            cipher.init(Cipher.WRAP_MODE, wrapping(keys.get(0).clean()));
-            return cipher.wrap(new SecretKeySpec(key, AES));
-        } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("The JDK does not support " + WRAP, e);
-        }
+        return KeyWrap.wrap(wrapping(keys.get(0).clean()), key);
     }
 
     /** Decrypts a wrapped key, or returns empty if none of the accepted secrets wrapped it. */
     public Optional<byte[]> unwrap(byte[] wrapped) {
-        return acceptedKeys().flatMap(secret -> unwrapped(secret, wrapped)).findFirst();
-    }
-
-    private static Stream<byte[]> unwrapped(SecretKeySpec secret, byte[] wrapped) {
-        try {
-            Cipher cipher = Cipher.getInstance(WRAP);
-            cipher.init(Cipher.UNWRAP_MODE, wrapping(secret));
-            return Stream.of(cipher.unwrap(wrapped, AES, Cipher.SECRET_KEY).getEncoded());
-        } catch (InvalidKeyException other) {
-            return Stream.empty();
-        } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("The JDK does not support " + WRAP, e);
-        }
+        return acceptedKeys()
+                .flatMap(secret -> KeyWrap.unwrap(wrapping(secret), wrapped).stream())
+                .findFirst();
     }
 
     private static SecretKeySpec wrapping(SecretKeySpec secret) {
@@ -214,12 +195,6 @@ public final class ClusterSecret {
     }
 
     private static byte[] sign(SecretKeySpec key, String message) {
-        try {
-            Mac mac = Mac.getInstance(ALGORITHM);
-            mac.init(key);
-            return mac.doFinal(message.getBytes(StandardCharsets.UTF_8));
-        } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("The JDK does not support " + ALGORITHM, e);
-        }
+        return Hashes.mac(key).doFinal(message.getBytes(StandardCharsets.UTF_8));
     }
 }

@@ -1,14 +1,13 @@
 package flare.object.crypto;
 
 import flare.model.encryption.Salt;
+import flare.util.Hashes;
+import flare.util.KeyWrap;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.security.GeneralSecurityException;
-import java.security.InvalidKeyException;
 import java.security.SecureRandom;
 import java.util.HexFormat;
 import java.util.Optional;
-import javax.crypto.Cipher;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 import org.jspecify.annotations.Nullable;
@@ -22,7 +21,6 @@ public final class SecretKey256 {
     public static final int BYTES = 32;
 
     private static final String AES = "AES";
-    private static final String WRAP = "AESWrap";
     private static final String HMAC = "HmacSHA256";
     private static final String WRAPPING = "flare wrap v1";
     private static final String ENCRYPTING = "flare bytes v1";
@@ -54,29 +52,16 @@ public final class SecretKey256 {
         return secret.clone();
     }
 
-    /** Wraps a key with AES key wrap (RFC 3394), which needs no nonce and detects a wrong key. */
+    /** Encrypts another key with {@link KeyWrap}. */
     public byte[] wrap(SecretKey256 other) {
-        try {
-            Cipher cipher = Cipher.getInstance(WRAP);
-            cipher.init(Cipher.WRAP_MODE, wrapping());
-            return cipher.wrap(new SecretKeySpec(other.secret, AES));
-        } catch (GeneralSecurityException e) {
-            throw new IllegalStateException(WRAP + " is not available", e);
-        }
+        return KeyWrap.wrap(wrapping(), other.secret);
     }
 
     /** Unwraps a key. Returns empty if it was wrapped with a different key or has been modified. */
     public Optional<SecretKey256> unwrap(byte[] wrapped) {
-        try {
-            Cipher cipher = Cipher.getInstance(WRAP);
-            cipher.init(Cipher.UNWRAP_MODE, wrapping());
-            byte[] secret = cipher.unwrap(wrapped, AES, Cipher.SECRET_KEY).getEncoded();
-            return secret.length == BYTES ? Optional.of(new SecretKey256(secret)) : Optional.empty();
-        } catch (InvalidKeyException wrong) {
-            return Optional.empty();
-        } catch (GeneralSecurityException e) {
-            throw new IllegalStateException(WRAP + " is not available", e);
-        }
+        return KeyWrap.unwrap(wrapping(), wrapped)
+                .filter(key -> key.length == BYTES)
+                .map(SecretKey256::new);
     }
 
     /** Derives the cipher for the data of one upload attempt. The salt must be unique to that attempt. */
@@ -120,15 +105,10 @@ public final class SecretKey256 {
 
     /** Computes one block of HKDF-Expand (RFC 5869, section 2.3). A random secret needs no extract step. */
     private byte[] expand(String purpose, byte[] context) {
-        try {
-            Mac mac = Mac.getInstance(HMAC);
-            mac.init(new SecretKeySpec(secret, HMAC));
-            mac.update(purpose.getBytes(StandardCharsets.US_ASCII));
-            mac.update(context);
-            mac.update((byte) 1);
-            return mac.doFinal();
-        } catch (GeneralSecurityException e) {
-            throw new IllegalStateException(HMAC + " is not available", e);
-        }
+        Mac mac = Hashes.mac(new SecretKeySpec(secret, HMAC));
+        mac.update(purpose.getBytes(StandardCharsets.US_ASCII));
+        mac.update(context);
+        mac.update((byte) 1);
+        return mac.doFinal();
     }
 }
