@@ -1,7 +1,7 @@
 package flare.config;
 
+import flare.util.Labels;
 import java.util.Arrays;
-import java.util.Locale;
 import java.util.Optional;
 
 /** The initial placement strategy of a new cluster. After the first start, the metadata holds the strategy. */
@@ -13,7 +13,7 @@ public record PlacementSettings(Strategy strategy) {
 
         /** Returns the name used in settings, such as {@code round-robin}. */
         public String spelling() {
-            return name().toLowerCase(Locale.ROOT).replace('_', '-');
+            return Labels.of(this);
         }
 
         /** Returns the strategy with the given settings name, or empty if there is none. */

@@ -7,6 +7,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -41,6 +42,15 @@ public final class FlareException extends RuntimeException {
         return new FlareException(Fault.INVALID_ARGUMENT, message)
                 .with("ArgumentName", name)
                 .with("ArgumentValue", value);
+    }
+
+    /** Constructs a value, and turns the constructor's {@link IllegalArgumentException} into INVALID_ARGUMENT. */
+    public static <T> T validated(Supplier<T> value) {
+        try {
+            return value.get();
+        } catch (IllegalArgumentException e) {
+            throw new FlareException(Fault.INVALID_ARGUMENT, String.valueOf(e.getMessage()), e);
+        }
     }
 
     /**

@@ -1,20 +1,9 @@
 package flare.model;
 
-import java.util.function.Supplier;
-
 /** The errors of requests that use named encryption keys. */
 public final class KmsErrors {
 
     private KmsErrors() {}
-
-    /** Validates a key's name, id or context from a request, and reports a failure as INVALID_ARGUMENT. */
-    public static <T> T checkArgument(Supplier<T> validation) {
-        try {
-            return validation.get();
-        } catch (IllegalArgumentException e) {
-            throw new FlareException(Fault.INVALID_ARGUMENT, String.valueOf(e.getMessage()), e);
-        }
-    }
 
     public static FlareException notFound(String name) {
         return new FlareException(

@@ -3,6 +3,7 @@ package flare.admin.console;
 import flare.admin.MetadataReader;
 import flare.metadata.Query;
 import flare.model.BucketName;
+import flare.model.FlareException;
 import flare.model.KmsErrors;
 import flare.model.encryption.KmsKey;
 import flare.object.EncryptionDefaults;
@@ -17,8 +18,8 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
 record EncryptionKeyRoute(MetadataReader reader, EncryptionDefaults defaults) {
 
     CompletionStage<HttpResponse> handle(ConsoleRequest request, LocalClient s3) {
-        KmsKey key =
-                KmsErrors.checkArgument(() -> new KmsKey(request.parameter("id").strip(), ""));
+        KmsKey key = FlareException.validated(
+                () -> new KmsKey(request.parameter("id").strip(), ""));
         String name = key.id().isEmpty() ? defaults.keyName() : key.name();
         return s3.findConfig(new BucketName(request.parameter("bucket")), "encryption")
                 .thenCompose(permitted -> reader.read(new Query.GetMasterKeys()))

@@ -2,6 +2,7 @@ package flare.admin.declare;
 
 import flare.model.change.FeedRetention;
 import flare.model.text.Plurals;
+import flare.util.Labels;
 import flare.util.xml.XmlText;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -49,7 +50,7 @@ public enum BucketSetting {
     }
 
     public String cliName() {
-        return name().toLowerCase(Locale.ROOT).replace('_', '-');
+        return Labels.of(this);
     }
 
     public String allowed() {

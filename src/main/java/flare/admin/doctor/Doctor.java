@@ -2,6 +2,7 @@ package flare.admin.doctor;
 
 import flare.model.FlareException;
 import flare.model.text.Durations;
+import flare.util.Futures;
 import flare.util.Stages;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -76,30 +77,19 @@ public final class Doctor {
 
     private CompletableFuture<DoctorReport> runAll(
             Function<Check, CompletionStage<List<Finding>>> mode, Duration limit) {
-        return Stages.inParallel(checks, check -> withTimeout(check, start(check, mode), limit))
+        return Stages.inParallel(checks, check -> withTimeout(check, Futures.attempt(() -> mode.apply(check)), limit))
                 .thenApply(found ->
                         DoctorReport.of(found.stream().flatMap(List::stream).toList()));
     }
 
     private static CompletableFuture<List<Finding>> withTimeout(
             Check check, CompletionStage<List<Finding>> started, Duration timeout) {
-        return started.toCompletableFuture()
-                .copy()
-                .orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
+        return Futures.withTimeout(started, timeout)
                 .exceptionally(failure -> List.of(Finding.fail(
                         check.name(),
                         "",
                         reason(failure, timeout),
                         "This check could not be completed. See the other findings or the log for the cause")));
-    }
-
-    private static CompletionStage<List<Finding>> start(
-            Check check, Function<Check, CompletionStage<List<Finding>>> mode) {
-        try {
-            return mode.apply(check);
-        } catch (RuntimeException e) {
-            return CompletableFuture.failedFuture(e);
-        }
     }
 
     private static String reason(Throwable failure, Duration timeout) {

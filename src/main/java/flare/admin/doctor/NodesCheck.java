@@ -13,6 +13,7 @@ import flare.model.NodeState;
 import flare.model.text.Plurals;
 import flare.object.Quorum;
 import flare.telemetry.SyncTimes;
+import flare.util.Futures;
 import flare.util.Stages;
 import java.time.Clock;
 import java.time.Duration;
@@ -22,7 +23,6 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -194,11 +194,7 @@ public final class NodesCheck implements Check {
     }
 
     private static <T> CompletionStage<T> withTimeout(Supplier<CompletionStage<T>> request) {
-        try {
-            return request.get().toCompletableFuture().copy().orTimeout(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
-        } catch (RuntimeException e) {
-            return CompletableFuture.failedFuture(e);
-        }
+        return Futures.withTimeout(Futures.attempt(request), TIMEOUT);
     }
 
     private static List<Finding> findings(

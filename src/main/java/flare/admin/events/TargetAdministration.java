@@ -1,7 +1,6 @@
 package flare.admin.events;
 
 import flare.admin.MetadataReader;
-import flare.admin.identity.UserAdministration;
 import flare.admin.json.target.TargetList;
 import flare.admin.json.target.TargetRequest;
 import flare.admin.json.target.TargetStatus;
@@ -67,7 +66,7 @@ public final class TargetAdministration {
     /** Fails with CONFLICT if a different target has the name. */
     public CompletionStage<TargetStatus> add(
             TargetName name, TargetRequest request, Optional<SettingCondition> condition) {
-        Target requested = UserAdministration.validated(() -> parse(request, "").toTarget(name));
+        Target requested = FlareException.validated(() -> parse(request, "").toTarget(name));
         return reader.read(new ChangeQuery.GetTarget(name)).thenCompose(stored -> {
             // At a lower feature level, the same request has stored a target for all buckets.
             Target target = stored.filter(
@@ -87,9 +86,9 @@ public final class TargetAdministration {
     /** Adds or replaces a target. {@link TargetDefinition#replace} describes what is kept. */
     public CompletionStage<TargetStatus> replace(
             TargetName name, TargetRequest request, Optional<SettingCondition> condition) {
-        TargetDefinition definition = UserAdministration.validated(() -> parse(request, ""));
+        TargetDefinition definition = FlareException.validated(() -> parse(request, ""));
         return reader.read(new ChangeQuery.GetTarget(name))
-                .thenApply(stored -> UserAdministration.validated(
+                .thenApply(stored -> FlareException.validated(
                         () -> stored.map(definition::replace).orElseGet(() -> definition.toTarget(name))))
                 .thenCompose(target -> store(target, true, condition));
     }
@@ -101,7 +100,7 @@ public final class TargetAdministration {
     public CompletionStage<TargetStatus> update(
             TargetName name, TargetRequest request, Optional<SettingCondition> condition) {
         return get(name)
-                .thenApply(stored -> UserAdministration.validated(
+                .thenApply(stored -> FlareException.validated(
                         () -> parse(request, stored.kind().label()).applyTo(stored)))
                 .thenCompose(target -> store(target, true, condition));
     }

@@ -1,11 +1,11 @@
 package flare.admin.history;
 
 import flare.admin.json.history.HistoryStatus;
-import flare.admin.json.history.Labels;
 import flare.admin.json.history.Timeline;
 import flare.metadata.HistoryQuery;
 import flare.model.history.BucketHistory;
 import flare.model.history.HistoryChange;
+import flare.util.Labels;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;

@@ -2,7 +2,7 @@ package flare.admin.http;
 
 import flare.admin.MetadataReader;
 import flare.admin.identity.GroupAdministration;
-import flare.admin.identity.UserAdministration;
+import flare.model.FlareException;
 import flare.model.setting.SettingRef;
 import flare.model.user.GroupName;
 import flare.model.user.PolicyName;
@@ -24,7 +24,7 @@ final class GroupRoutes extends ConditionalRoutes {
                 "/admin/groups",
                 () -> concat(
                         pathEnd(() -> getOrHead(() -> json(groups.list()))),
-                        segment(name -> group(UserAdministration.validated(() -> new GroupName(name))))));
+                        segment(name -> group(FlareException.validated(() -> new GroupName(name))))));
     }
 
     private Route group(GroupName group) {

@@ -134,10 +134,10 @@ final class UserRoutes extends ConditionalRoutes {
     }
 
     static UserName userName(String name) {
-        return UserAdministration.validated(() -> new UserName(name));
+        return FlareException.validated(() -> new UserName(name));
     }
 
     static PolicyName policyName(String name) {
-        return UserAdministration.validated(() -> new PolicyName(name));
+        return FlareException.validated(() -> new PolicyName(name));
     }
 }

@@ -1,6 +1,6 @@
 package flare.admin.identity;
 
-import static flare.admin.identity.UserAdministration.validated;
+import static flare.model.FlareException.validated;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import flare.admin.json.user.IssuedKey;

@@ -1,6 +1,6 @@
 package flare.admin.identity;
 
-import static flare.admin.identity.UserAdministration.validated;
+import static flare.model.FlareException.validated;
 
 import flare.model.Fault;
 import flare.model.FlareException;

@@ -1,5 +1,7 @@
 package flare.admin.identity;
 
+import static flare.model.FlareException.validated;
+
 import flare.admin.json.user.IssuedKey;
 import flare.admin.json.user.NewUser;
 import flare.admin.json.user.Trust;
@@ -26,7 +28,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
-import java.util.function.Supplier;
 
 /** Manages users with their policies and trust rules. A secret key is returned only once, when it is created. */
 public final class UserAdministration {
@@ -230,14 +231,5 @@ public final class UserAdministration {
 
     private UserStatus status(UserInfo user) {
         return UserStatus.of(user, clock.instant());
-    }
-
-    /** Constructs a value, and turns the constructor's {@link IllegalArgumentException} into INVALID_ARGUMENT. */
-    public static <T> T validated(Supplier<T> value) {
-        try {
-            return value.get();
-        } catch (IllegalArgumentException e) {
-            throw new FlareException(Fault.INVALID_ARGUMENT, String.valueOf(e.getMessage()), e);
-        }
     }
 }

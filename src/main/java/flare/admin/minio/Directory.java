@@ -1,6 +1,5 @@
 package flare.admin.minio;
 
-import flare.admin.identity.UserAdministration;
 import flare.auth.iam.UserService;
 import flare.model.Fault;
 import flare.model.FlareException;
@@ -37,11 +36,11 @@ final class Directory {
                     Fault.INVALID_ARGUMENT,
                     "'" + name + "' is the root account, which is defined by the server's settings. Name another user");
         }
-        return UserAdministration.validated(() -> new UserName(name));
+        return FlareException.validated(() -> new UserName(name));
     }
 
     static GroupName groupName(String name) {
-        return UserAdministration.validated(() -> new GroupName(name));
+        return FlareException.validated(() -> new GroupName(name));
     }
 
     CompletionStage<UserInfo> user(String name) {

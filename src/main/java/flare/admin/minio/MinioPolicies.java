@@ -1,7 +1,7 @@
 package flare.admin.minio;
 
-import flare.admin.identity.UserAdministration;
 import flare.auth.policy.BuiltinPolicy;
+import flare.model.FlareException;
 import flare.model.user.PolicyName;
 import flare.model.user.UserInfo;
 import java.util.Collection;
@@ -22,7 +22,7 @@ final class MinioPolicies {
     private MinioPolicies() {}
 
     static PolicyName flareName(String name) {
-        return name.equals(CONSOLE_ADMIN) ? ADMIN : UserAdministration.validated(() -> new PolicyName(name));
+        return name.equals(CONSOLE_ADMIN) ? ADMIN : FlareException.validated(() -> new PolicyName(name));
     }
 
     /** Returns the name under which a policy from mc is stored. The names of Flare's built-in policies get a suffix. */

@@ -51,7 +51,7 @@ final class UserCalls {
     }
 
     private CompletionStage<?> setSecret(UserName name, String secret) {
-        AccessCredentials credentials = UserAdministration.validated(() -> new AccessCredentials(name.value(), secret));
+        AccessCredentials credentials = FlareException.validated(() -> new AccessCredentials(name.value(), secret));
         return users.find(name)
                 .thenCompose(found -> found.isPresent()
                         ? replaceSecret(found.get(), credentials)

@@ -1,7 +1,7 @@
 package flare.auth.policy;
 
+import flare.util.Labels;
 import java.util.Arrays;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
@@ -40,7 +40,7 @@ public enum BuiltinPolicy {
             """);
 
     private final String json;
-    private final String label = name().toLowerCase(Locale.ROOT).replace('_', '-');
+    private final String label = Labels.of(this);
 
     BuiltinPolicy(String json) {
         this.json = json;

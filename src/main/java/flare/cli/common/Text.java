@@ -133,8 +133,9 @@ public final class Text {
         return new ByteSize(bytes).format();
     }
 
+    /** Encodes a path segment or a query value, so that even an invalid name reaches the server and gets a proper error message. */
     public static String encoded(String text) {
-        return URLEncoder.encode(text, StandardCharsets.UTF_8);
+        return URLEncoder.encode(text, StandardCharsets.UTF_8).replace("+", "%20");
     }
 
     /** Escapes control characters, which keys and other stores' messages could use to manipulate a terminal. */

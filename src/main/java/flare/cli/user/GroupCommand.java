@@ -142,6 +142,6 @@ public final class GroupCommand extends CommandGroup {
     }
 
     private static String path(String name) {
-        return GROUPS + "/" + UserCommand.segment(name);
+        return GROUPS + "/" + Text.encoded(name);
     }
 }

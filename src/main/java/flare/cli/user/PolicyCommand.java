@@ -103,6 +103,6 @@ public final class PolicyCommand extends CommandGroup {
     }
 
     private static String path(String name) {
-        return POLICIES + "/" + UserCommand.segment(name);
+        return POLICIES + "/" + Text.encoded(name);
     }
 }

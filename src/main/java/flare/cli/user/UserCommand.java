@@ -11,8 +11,7 @@ import flare.cli.common.AdminConnection;
 import flare.cli.common.AdminConnection.Body;
 import flare.cli.common.AdminConnection.Printer;
 import flare.cli.common.CommandGroup;
-import java.net.URLEncoder;
-import java.nio.charset.StandardCharsets;
+import flare.cli.common.Text;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -97,7 +96,7 @@ public final class UserCommand extends CommandGroup {
         for (String policy : wanted) {
             // A built-in policy is stored inline, which works at every feature level.
             String kind = BuiltinPolicy.of(policy).isPresent() ? "/policies/" : ATTACHED;
-            server.sendQuietly("PUT", path(name) + kind + segment(policy));
+            server.sendQuietly("PUT", path(name) + kind + Text.encoded(policy));
         }
     }
 
@@ -149,8 +148,8 @@ public final class UserCommand extends CommandGroup {
             Class<T> type,
             Printer<T> printer) {
         int last = names.size() - 1;
-        names.subList(0, last).forEach(name -> server.sendQuietly(method, prefix + segment(name)));
-        server.request(method, prefix + segment(names.get(last)), Body.EMPTY, type, printer);
+        names.subList(0, last).forEach(name -> server.sendQuietly(method, prefix + Text.encoded(name)));
+        server.request(method, prefix + Text.encoded(names.get(last)), Body.EMPTY, type, printer);
     }
 
     @Command(
@@ -171,7 +170,7 @@ public final class UserCommand extends CommandGroup {
         UserList page = server.fetch(USERS, UserList.class);
         List<UserStatus> all = new ArrayList<>(page.users());
         while (page.next() != null) {
-            page = server.fetch(USERS + "?after=" + segment(page.next()), UserList.class);
+            page = server.fetch(USERS + "?after=" + Text.encoded(page.next()), UserList.class);
             all.addAll(page.users());
         }
         server.show(new UserList(all, null), (users, out) -> UserText.printUsers(users.users(), out));
@@ -216,11 +215,6 @@ public final class UserCommand extends CommandGroup {
     }
 
     static String path(String user) {
-        return USERS + "/" + segment(user);
-    }
-
-    /** Encodes a path segment, so that even an invalid name reaches the server and gets a proper error message. */
-    static String segment(String text) {
-        return URLEncoder.encode(text, StandardCharsets.UTF_8).replace("+", "%20");
+        return USERS + "/" + Text.encoded(user);
     }
 }

@@ -11,6 +11,7 @@ import flare.cli.common.AdminConnection.Body;
 import flare.cli.common.CommandFailedException;
 import flare.cli.common.CommandGroup;
 import flare.cli.common.ExitCode;
+import flare.cli.common.Text;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -95,8 +96,7 @@ final class UserKeyCommand extends CommandGroup {
                     ExitCode.USAGE,
                     "Invalid --limit " + limit + ": no file or policy has this name. " + known.describe());
         }
-        PolicyStatus named =
-                server.fetch(PolicyCommand.POLICIES + "/" + UserCommand.segment(limit), PolicyStatus.class);
+        PolicyStatus named = server.fetch(PolicyCommand.POLICIES + "/" + Text.encoded(limit), PolicyStatus.class);
         PolicyInput.warn(
                 spec,
                 "limit",
@@ -110,7 +110,7 @@ final class UserKeyCommand extends CommandGroup {
             @Mixin AdminConnection server,
             @Parameters(paramLabel = "NAME", description = UserCommand.NAME) String name,
             @Parameters(paramLabel = "KEY", description = KEY) String key) {
-        server.get(UserCommand.path(name) + "/keys/" + UserCommand.segment(key), KeyDetails.class, (details, out) -> {
+        server.get(UserCommand.path(name) + "/keys/" + Text.encoded(key), KeyDetails.class, (details, out) -> {
             out.println("user          " + details.user());
             out.println("key           " + UserText.key(details.key()));
             out.println("limit         "
@@ -146,7 +146,7 @@ final class UserKeyCommand extends CommandGroup {
             AdminConnection server, String method, String name, String key, String action, String done) {
         server.request(
                 method,
-                UserCommand.path(name) + "/keys/" + UserCommand.segment(key) + action,
+                UserCommand.path(name) + "/keys/" + Text.encoded(key) + action,
                 Body.EMPTY,
                 UserStatus.class,
                 (user, out) -> out.println("Access key " + key + " of user " + user.name() + " is " + done));

@@ -4,6 +4,7 @@ import flare.admin.json.user.UserStatus;
 import flare.cli.common.AdminConnection;
 import flare.cli.common.AdminConnection.Body;
 import flare.cli.common.CommandGroup;
+import flare.cli.common.Text;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -89,6 +90,6 @@ final class UserPolicyCommand extends CommandGroup {
     }
 
     private static String path(String name, String policy) {
-        return UserCommand.path(name) + "/policies/" + UserCommand.segment(policy);
+        return UserCommand.path(name) + "/policies/" + Text.encoded(policy);
     }
 }

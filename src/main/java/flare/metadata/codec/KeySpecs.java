@@ -2,7 +2,7 @@ package flare.metadata.codec;
 
 import flare.metadata.Command;
 import flare.metadata.wire.Operation;
-import flare.model.KmsErrors;
+import flare.model.FlareException;
 import flare.model.encryption.KmsKey;
 import flare.model.encryption.MasterKey;
 import java.util.List;
@@ -14,7 +14,7 @@ final class KeySpecs {
             CommandSpec.of(Command.SetMasterKeys.class, Operation::getSetMasterKeys)
                     .checked(KeySpecs::check),
             CommandSpec.of(Command.EnableNamedKey.class, Operation::getEnableNamedKey)
-                    .checked(enable -> KmsErrors.checkArgument(() -> KmsKey.requireName(enable.name()))));
+                    .checked(enable -> FlareException.validated(() -> KmsKey.requireName(enable.name()))));
 
     private KeySpecs() {}
 

@@ -370,7 +370,7 @@ public final class KeyRing implements EncryptionKeys {
     @Override
     public CompletionStage<NamedKey> changeNamed(String name, NamedKey.Action action) {
         return CompletableFuture.completedStage(name)
-                .thenApply(given -> KmsErrors.checkArgument(() -> KmsKey.requireName(given)))
+                .thenApply(given -> FlareException.validated(() -> KmsKey.requireName(given)))
                 .thenCompose(valid -> switch (action) {
                     case CREATE, ROTATE ->
                         addVersion(name, action == NamedKey.Action.CREATE ? 1 : Long.MAX_VALUE, MAX_ATTEMPTS);

@@ -2,7 +2,6 @@ package flare.s3.op;
 
 import flare.model.Fault;
 import flare.model.FlareException;
-import flare.model.KmsErrors;
 import flare.model.encryption.BucketEncryption;
 import flare.model.encryption.KmsKey;
 import flare.s3.wire.EncryptionHeaders;
@@ -53,7 +52,7 @@ public final class EncryptionRules {
         EncryptionHeaders.requireKnown(algorithm);
         if (algorithm.equals(KmsKey.ALGORITHM)) {
             String id = byDefault.optionalValue("KMSMasterKeyID").orElse("").strip();
-            return Optional.of(KmsErrors.checkArgument(() -> new KmsKey(id, "")));
+            return Optional.of(FlareException.validated(() -> new KmsKey(id, "")));
         }
         if (byDefault.child("KMSMasterKeyID").isPresent()) {
             throw new FlareException(

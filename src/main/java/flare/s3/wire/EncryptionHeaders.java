@@ -3,7 +3,6 @@ package flare.s3.wire;
 import flare.http.Headers;
 import flare.model.Fault;
 import flare.model.FlareException;
-import flare.model.KmsErrors;
 import flare.model.ObjectExtras;
 import flare.model.ObjectInfo;
 import flare.model.Origin;
@@ -51,7 +50,7 @@ public final class EncryptionHeaders {
         }
         requireKnown(mode.get());
         if (mode.get().equals(KMS)) {
-            return Optional.of(Encryption.of(KmsErrors.checkArgument(() -> new KmsKey(
+            return Optional.of(Encryption.of(FlareException.validated(() -> new KmsKey(
                     headers.first(HeaderList.KMS_KEY).orElse("").strip(),
                     headers.first(HeaderList.KMS_CONTEXT).orElse("").strip()))));
         }

@@ -8,8 +8,8 @@ import static flare.model.target.TargetKind.S3;
 import static flare.model.target.TargetKind.WEBHOOK;
 
 import flare.model.target.TargetKind;
+import flare.util.Labels;
 import java.util.List;
-import java.util.Locale;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -66,7 +66,7 @@ public enum TargetOption {
     }
 
     public String key() {
-        return name().toLowerCase(Locale.ROOT).replace('_', '-');
+        return Labels.of(this);
     }
 
     public Type type() {

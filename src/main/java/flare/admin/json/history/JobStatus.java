@@ -8,6 +8,7 @@ import flare.model.history.HistoryJob;
 import flare.model.history.KeySelection;
 import flare.model.history.RestoreTotals;
 import flare.util.ExactLong;
+import flare.util.Labels;
 import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

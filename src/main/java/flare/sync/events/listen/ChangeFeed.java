@@ -14,6 +14,7 @@ import flare.model.VersionId;
 import flare.model.change.BucketChange;
 import flare.model.change.ChangeLog;
 import flare.model.setting.SettingCondition;
+import flare.util.Labels;
 import java.time.Duration;
 import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeFormatterBuilder;
@@ -181,8 +182,8 @@ public final class ChangeFeed {
         ObjectAttributes attributes = change.details().attributes();
         return new FeedPage.Entry(
                 TIME.format(change.time()),
-                label(change.kind()),
-                label(change.source()),
+                Labels.of(change.kind()),
+                Labels.of(change.source()),
                 change.key().text(),
                 change.versionId().map(VersionId::toString).orElse(null),
                 change.deleteMarker(),
@@ -194,10 +195,6 @@ public final class ChangeFeed {
                 change.cause().map(Cause::user).orElse(null),
                 change.cause().map(Cause::requestId).orElse(null),
                 after.text());
-    }
-
-    private static String label(Enum<?> constant) {
-        return constant.name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
     private FlareException cursorExpired(String reason) {

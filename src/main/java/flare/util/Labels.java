@@ -1,8 +1,8 @@
-package flare.admin.json.history;
+package flare.util;
 
 import java.util.Locale;
 
-/** Spells enum constants for JSON, such as {@code version-deleted}. */
+/** Spells enum constants for JSON, settings and options, such as {@code version-deleted}. */
 public final class Labels {
     private Labels() {}
 
