@@ -18,7 +18,7 @@ import java.util.Optional;
 public record RawTarget(String rawPath, String rawQuery, List<Parameter> query) {
 
     /** A query parameter. Its value is empty if the parameter has no {@code =}. */
-    public record Parameter(String rawName, String rawValue, String name, String value) {}
+    public record Parameter(String name, String value) {}
 
     public RawTarget {
         query = List.copyOf(query);
@@ -68,7 +68,7 @@ public record RawTarget(String rawPath, String rawQuery, List<Parameter> query) 
             int equals = pair.indexOf('=');
             String name = equals < 0 ? pair : pair.substring(0, equals);
             String value = equals < 0 ? "" : pair.substring(equals + 1);
-            parameters.add(new Parameter(name, value, PercentCode.decodeQuery(name), PercentCode.decodeQuery(value)));
+            parameters.add(new Parameter(PercentCode.decodeQuery(name), PercentCode.decodeQuery(value)));
         }
         return parameters;
     }

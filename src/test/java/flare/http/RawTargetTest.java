@@ -50,11 +50,11 @@ class RawTargetTest {
         RawTarget target = RawTarget.parse("/?b=1+%2B&a&=x&b=%3D&&c=d=e");
         assertThat(target.query())
                 .containsExactly(
-                        new RawTarget.Parameter("b", "1+%2B", "b", "1 +"),
-                        new RawTarget.Parameter("a", "", "a", ""),
-                        new RawTarget.Parameter("", "x", "", "x"),
-                        new RawTarget.Parameter("b", "%3D", "b", "="),
-                        new RawTarget.Parameter("c", "d=e", "c", "d=e"));
+                        new RawTarget.Parameter("b", "1 +"),
+                        new RawTarget.Parameter("a", ""),
+                        new RawTarget.Parameter("", "x"),
+                        new RawTarget.Parameter("b", "="),
+                        new RawTarget.Parameter("c", "d=e"));
         assertThat(target.parameter("b")).contains("1 +");
     }
 

@@ -1,10 +1,10 @@
 package flare.auth.policy;
 
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * A bucket's Block Public Access settings.
@@ -28,13 +28,7 @@ public record PublicAccessBlock(
 
     /** Returns the stored form, which lists the names of the enabled settings. */
     public String text() {
-        List<String> names = new ArrayList<>();
-        for (String name : NAMES) {
-            if (isEnabled(name)) {
-                names.add(name);
-            }
-        }
-        return String.join(" ", names);
+        return NAMES.stream().filter(this::isEnabled).collect(Collectors.joining(" "));
     }
 
     public boolean isEnabled(String name) {

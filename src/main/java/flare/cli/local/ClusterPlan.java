@@ -1,6 +1,5 @@
 package flare.cli.local;
 
-import com.fasterxml.jackson.annotation.JsonInclude;
 import flare.cli.common.CommandFailedException;
 import flare.cli.local.LocalNode.Role;
 import flare.model.text.Plurals;
@@ -34,7 +33,6 @@ public record ClusterPlan(
         List<String> jvmOptions,
         Network network,
         boolean tls,
-        @JsonInclude(JsonInclude.Include.NON_EMPTY) // omitted if empty, as older versions reject the field
         Set<String> forgotten) {
 
     /** The maximum number of nodes per role, which is also the size of each block of ports. */

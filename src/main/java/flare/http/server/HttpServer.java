@@ -136,7 +136,6 @@ public final class HttpServer {
      * @param http the blueprint of Pekko's parser and renderer, which is too expensive to build per connection
      */
     record Port(
-            ServerSettings settings,
             BidiFlow<HttpResponse, ByteString, ByteString, HttpRequest, NotUsed> http,
             Optional<? extends PortTls> tls,
             Limits limits,
@@ -163,7 +162,6 @@ public final class HttpServer {
         InetSocketAddress address = listening.address();
         ServerSettings settings = settings(listening.settings(), listening.limits());
         Port port = new Port(
-                settings,
                 Http.get(system).serverLayer(settings).atop(withoutTls()),
                 listening.tls(),
                 listening.limits(),

@@ -54,8 +54,7 @@ final class CopyReader {
      * @param content the node's response, which must be canceled if {@code bytes} is not run
      * @param buffered the same bytes, already verified, if they are in memory
      */
-    record OpenCopy(
-            NodeId node, Source<ByteString, NotUsed> bytes, CopyContent content, Optional<ByteString> buffered) {
+    record OpenCopy(Source<ByteString, NotUsed> bytes, CopyContent content, Optional<ByteString> buffered) {
 
         void discard(Materializer materializer) {
             CopyReader.discard(content, materializer);
@@ -128,10 +127,7 @@ final class CopyReader {
             BlockVerifier verifier = content.isVerified() ? complete.forVerifiedBlocks() : complete;
             Optional<ByteString> checked = content.buffered().map(verifier::verify);
             return new OpenCopy(
-                    id,
-                    checked.map(Source::single).orElseGet(() -> content.bytes().via(verifier)),
-                    content,
-                    checked);
+                    checked.map(Source::single).orElseGet(() -> content.bytes().via(verifier)), content, checked);
         } catch (CorruptBlockException e) {
             discard(content, environment.materializer());
             throw new DataNodeException(

@@ -48,7 +48,6 @@ import org.apache.pekko.util.ByteString;
 public final class StreamingObjectService implements ObjectService {
 
     private final ObjectEnvironment environment;
-    private final ObjectMetrics metrics;
     private final Buckets buckets;
     private final WritePath writes;
     private final ReadPath reads;
@@ -57,7 +56,7 @@ public final class StreamingObjectService implements ObjectService {
 
     public StreamingObjectService(ObjectEnvironment environment) {
         this.environment = environment;
-        this.metrics = new ObjectMetrics(environment.meters());
+        ObjectMetrics metrics = new ObjectMetrics(environment.meters());
         this.buckets = new Buckets(environment.metadata());
         this.keys = new KeyRing(environment.metadata(), environment.encryption(), Clock.systemUTC());
         TransferAdmission admission =
