@@ -17,7 +17,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 
 /**
- * The commands for targets, change logs and subscriptions (decision 0077). They all need {@link FeatureLevel#CHANGES}. An
+ * The commands for targets, change logs and subscriptions (decision 0077). An
  * operator's command for a subscription fails with NO_SUCH_CONFIGURATION if the subscription does not exist.
  */
 public sealed interface ChangeCommand<R> extends Command.Changes<R> {
@@ -52,7 +52,7 @@ public sealed interface ChangeCommand<R> extends Command.Changes<R> {
      * @param destinations the destinations of the rules, each listed once
      * @param narrowing the notification targets whose backlog is counted as discarded, although their cursor stays
      * @param expectedRevision fails the command with CONFLICT unless the stored rules have this revision, where 0 means no
-     *     rules. It is ignored below {@link FeatureLevel#CONDITIONAL_RULES}.
+     *     rules.
      */
     record SetRules(
             BucketId bucket,
@@ -75,10 +75,6 @@ public sealed interface ChangeCommand<R> extends Command.Changes<R> {
                 List<Destination> destinations,
                 Optional<Narrowing> narrowing) {
             this(bucket, purpose, document, destinations, narrowing, OptionalLong.empty());
-        }
-
-        public SetRules(BucketId bucket, Purpose purpose, Document document, List<Destination> destinations) {
-            this(bucket, purpose, document, destinations, Optional.empty());
         }
     }
 
@@ -167,17 +163,6 @@ public sealed interface ChangeCommand<R> extends Command.Changes<R> {
             removeItems = List.copyOf(removeItems);
             lastError = lastError.substring(0, Math.min(lastError.length(), OpenItem.MAX_REASON_LENGTH));
             destinationId = destinationId.substring(0, Math.min(destinationId.length(), MAX_DESTINATION_ID_LENGTH));
-        }
-
-        public Progress(
-                SubscriptionId id,
-                long rulesRevision,
-                long cursor,
-                Optional<ScanProgress> scan,
-                List<OpenItem> putItems,
-                List<OpenItem.Id> removeItems,
-                String lastError) {
-            this(id, rulesRevision, cursor, scan, putItems, removeItems, lastError, "", false);
         }
     }
 

@@ -173,16 +173,8 @@ public sealed interface Command<R> {
             documents = Collections.unmodifiableMap(copy);
         }
 
-        public CreateBucket(BucketName name, String owner, Map<DocumentKind, Document> documents) {
-            this(name, owner, documents, false);
-        }
-
-        public CreateBucket(BucketName name, String owner) {
-            this(name, owner, Map.of());
-        }
-
         public CreateBucket(BucketName name) {
-            this(name, "");
+            this(name, "", Map.of(), false);
         }
     }
 
@@ -396,8 +388,7 @@ public sealed interface Command<R> {
      * version is locked.
      *
      * @param bypass true if the caller is permitted to bypass governance retention and asked to do so
-     * @param sourceStamp the origin of a replicated deletion, which a new delete marker stores. It is dropped below
-     *     {@link FeatureLevel#STAMPED_MARKERS}.
+     * @param sourceStamp the origin of a replicated deletion, which a new delete marker stores.
      */
     record DeleteObject(
             BucketId bucket,
@@ -411,14 +402,6 @@ public sealed interface Command<R> {
         public DeleteObject(
                 BucketId bucket, ObjectKey key, Optional<VersionId> version, WriteCondition condition, boolean bypass) {
             this(bucket, key, version, condition, bypass, Optional.empty());
-        }
-
-        public DeleteObject(BucketId bucket, ObjectKey key, Optional<VersionId> version, WriteCondition condition) {
-            this(bucket, key, version, condition, false);
-        }
-
-        public DeleteObject(BucketId bucket, ObjectKey key, WriteCondition condition) {
-            this(bucket, key, Optional.empty(), condition);
         }
     }
 

@@ -180,12 +180,7 @@ public sealed interface Query<R> {
      *     10,000 of them.
      */
     record OpenObject(BucketId bucket, ObjectKey key, Optional<VersionId> version, Optional<Integer> part, long session)
-            implements Query<OpenedObject> {
-
-        public OpenObject(BucketId bucket, ObjectKey key, long session) {
-            this(bucket, key, Optional.empty(), Optional.empty(), session);
-        }
-    }
+            implements Query<OpenedObject> {}
 
     /** Returns the wrapped keys that encrypt a version's content. Fails with the same errors as {@link StatObject}. */
     record ListContentKeys(BucketId bucket, ObjectKey key, Optional<VersionId> version) implements Query<ContentKeys> {}

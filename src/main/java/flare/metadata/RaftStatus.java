@@ -31,18 +31,6 @@ public record RaftStatus(
         voters = Set.copyOf(voters);
     }
 
-    public RaftStatus(
-            String peer,
-            Optional<String> leader,
-            long term,
-            OptionalLong leadingTerm,
-            long appliedIndex,
-            long committedIndex,
-            boolean sessionLive,
-            Set<String> voters) {
-        this(peer, leader, term, leadingTerm, appliedIndex, committedIndex, sessionLive, voters, -1);
-    }
-
     /** Describes the leader and this peer's progress, to explain why a read has timed out. */
     public String describe() {
         String role = leader.map(id -> id.equals(peer) ? "is the leader" : "follows the leader " + id)

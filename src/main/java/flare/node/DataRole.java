@@ -274,7 +274,7 @@ final class DataRole {
 
     private static FileChunkStore openStore(Path directory, DataSettings settings) {
         try {
-            return FileChunkStore.open(directory, Optional.empty(), settings, Clock.systemUTC());
+            return FileChunkStore.open(directory, Optional.empty(), Optional.empty(), settings, Clock.systemUTC());
         } catch (DataNodeException e) {
             WriteObstacle obstacle = WriteObstacle.causing(e)
                     .filter(found -> Files.exists(StoreIdentity.file(directory)))

@@ -47,9 +47,7 @@ public interface ObjectService {
     }
 
     /** Returns true if uploads are close to their count or memory limit. Slow uploads may then block other uploads. */
-    default boolean isUnderPressure() {
-        return false;
-    }
+    boolean isUnderPressure();
 
     /**
      * Opens an object for reading. The caller must run or cancel the returned stream, because the stream holds a pin
@@ -79,13 +77,11 @@ public interface ObjectService {
 
     /**
      * Deletes an object. Without a version id, removes the key, or adds a delete marker in a versioned bucket. With a
-     * version id, removes exactly that version or marker. Deleting a missing object succeeds.
+     * version id, removes exactly that version or marker. Deleting a missing object succeeds. Fails with ACCESS_DENIED for a
+     * locked version.
+     *
+     * @param bypass true to bypass governance retention
      */
-    default CompletionStage<Deletion> delete(VersionRef object, WriteCondition condition) {
-        return delete(object, condition, false);
-    }
-
-    /** Deletes an object, optionally bypassing governance retention. Fails with ACCESS_DENIED for a locked version. */
     CompletionStage<Deletion> delete(VersionRef object, WriteCondition condition, boolean bypass);
 
     /** Deletes a key for another site's replication. A new delete marker stores the stamp of the original deletion. */
@@ -276,10 +272,6 @@ public interface ObjectService {
 
         public ObjectRead withPart(Optional<ObjectPart> requestedPart) {
             return new ObjectRead(info, range, bytes, buffered, requestedPart);
-        }
-
-        public ObjectRead(ObjectInfo info, Optional<ByteRange> range, Source<ByteString, NotUsed> bytes) {
-            this(info, range, bytes, Optional.empty());
         }
     }
 

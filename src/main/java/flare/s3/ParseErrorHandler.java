@@ -5,6 +5,7 @@ import flare.http.server.AuditedHandler;
 import flare.s3.wire.RequestInfo;
 import flare.s3.wire.Responses;
 import flare.telemetry.FinishedRequest;
+import flare.telemetry.audit.AuditEntry;
 import flare.telemetry.audit.AuditField;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -46,7 +47,13 @@ public final class ParseErrorHandler extends ParsingErrorHandler {
         String id = telemetry.ids().next();
         String code = code(status.intValue());
         RequestInfo request = new RequestInfo(
-                id, telemetry.ids().host(), UNKNOWN, "", Headers.of(Map.<String, String>of()), Optional.empty());
+                id,
+                telemetry.ids().host(),
+                UNKNOWN,
+                "",
+                Headers.of(Map.<String, String>of()),
+                Optional.empty(),
+                AuditEntry.NONE);
         HttpResponse response = Responses.error(status.intValue(), code, info.summary(), Map.of(), request);
         telemetry
                 .finished()

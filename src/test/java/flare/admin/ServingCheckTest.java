@@ -92,7 +92,8 @@ class ServingCheckTest {
 
     private ServingCheck check(Duration sessionTimeout) {
         return new ServingCheck(
-                () -> new RaftStatus("a", Optional.of("b"), 1, leadingTerm, appliedIndex, appliedIndex, true, Set.of()),
+                () -> new RaftStatus(
+                        "a", Optional.of("b"), 1, leadingTerm, appliedIndex, appliedIndex, true, Set.of(), -1),
                 () -> startupReasons,
                 () -> CompletableFuture.completedStage(faults),
                 sessionTimeout,

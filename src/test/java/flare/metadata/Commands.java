@@ -50,4 +50,8 @@ public final class Commands {
                 Optional.empty(),
                 condition);
     }
+
+    public static Command.DeleteObject deleteObject(BucketId bucket, ObjectKey key, WriteCondition condition) {
+        return new Command.DeleteObject(bucket, key, Optional.empty(), condition, false);
+    }
 }

@@ -183,7 +183,7 @@ public final class InMemoryMetadata implements Metadata {
     public synchronized RaftStatus status() {
         long index = state.applied().index();
         return new RaftStatus(
-                "api-1", Optional.of("api-1"), term, OptionalLong.of(term), index, index, true, Set.of("api-1"));
+                "api-1", Optional.of("api-1"), term, OptionalLong.of(term), index, index, true, Set.of("api-1"), -1);
     }
 
     @SuppressWarnings("unchecked")

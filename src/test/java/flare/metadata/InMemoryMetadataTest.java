@@ -29,7 +29,8 @@ final class InMemoryMetadataTest {
         put(key, 10, new Command.NewContent.Blob(blob, 1, List.of(chunk)));
         metadata.session().settle(blob);
         try (Session.Pin pin = metadata.session().pin()) {
-            Query.OpenedObject opened = metadata.read(new Query.OpenObject(BUCKET, key, pin.session()))
+            Query.OpenedObject opened = metadata.read(
+                            new Query.OpenObject(BUCKET, key, Optional.empty(), Optional.empty(), pin.session()))
                     .toCompletableFuture()
                     .join();
             assertThat(opened.content())
@@ -40,7 +41,7 @@ final class InMemoryMetadataTest {
                 .join();
         assertThat(page.commonPrefixes()).containsExactly(bytes("a/"));
         assertThat(page.next()).isEqualTo(Optional.empty());
-        assertThat(metadata.submit(new Command.DeleteObject(BUCKET, key, WriteCondition.NONE))
+        assertThat(metadata.submit(Commands.deleteObject(BUCKET, key, WriteCondition.NONE))
                         .toCompletableFuture()
                         .join()
                         .removed())

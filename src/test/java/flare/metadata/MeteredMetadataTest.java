@@ -48,7 +48,7 @@ class MeteredMetadataTest {
 
         @Override
         public RaftStatus status() {
-            return new RaftStatus("a", Optional.empty(), 0, OptionalLong.empty(), 0, 0, false, Set.of());
+            return new RaftStatus("a", Optional.empty(), 0, OptionalLong.empty(), 0, 0, false, Set.of(), -1);
         }
     }
 

@@ -20,7 +20,8 @@ class OpenedMetadataTest {
     }
 
     private static String describeWait(Optional<String> leader) {
-        RaftStatus status = new RaftStatus("a", leader, 2, OptionalLong.empty(), 100, 4_000, false, Set.of("a", "b"));
+        RaftStatus status =
+                new RaftStatus("a", leader, 2, OptionalLong.empty(), 100, 4_000, false, Set.of("a", "b"), -1);
         return OpenedMetadata.describeWait(status, List.of("a", "b"));
     }
 }

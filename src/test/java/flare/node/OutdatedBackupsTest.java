@@ -134,7 +134,7 @@ class OutdatedBackupsTest {
         public RaftStatus status() {
             long term = StoredMetadata.TERM;
             return new RaftStatus(
-                    "node1", Optional.of("node1"), term, OptionalLong.of(term), logIndex, logIndex, true, Set.of());
+                    "node1", Optional.of("node1"), term, OptionalLong.of(term), logIndex, logIndex, true, Set.of(), -1);
         }
     }
 }

@@ -25,7 +25,7 @@ import flare.model.layout.Coding;
 import flare.model.layout.CodingPolicy;
 import flare.model.layout.FailureDomain;
 import flare.model.layout.Stripe;
-import flare.placement.Candidate;
+import flare.placement.Candidates;
 import flare.placement.FakePlacement;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -190,7 +190,7 @@ class StripeWriteFaultsTest {
                 .withCluster(new ClusterSettings(3, ObjectFixture.CHUNK_BYTES, "consistent-hash", policy));
         flare.placement = FakePlacement.over(() -> IntStream.rangeClosed(1, nodes)
                 .mapToObj(NodeId::new)
-                .map(node -> new Candidate(node, "z" + node.value() % 3, 1, !flare.unusable.contains(node)))
+                .map(node -> Candidates.of(node, "z" + node.value() % 3, 1, !flare.unusable.contains(node)))
                 .toList());
         return flare;
     }

@@ -18,7 +18,7 @@ import flare.model.NodeId;
 import flare.model.ObjectInfo;
 import flare.model.layout.ChunkRecord;
 import flare.placement.ActorPlacement;
-import flare.placement.Candidate;
+import flare.placement.Candidates;
 import flare.placement.Placement;
 import flare.placement.PlacementActor;
 import java.util.List;
@@ -209,7 +209,7 @@ class WriteFaultsTest {
         ActorRef<PlacementActor.Command> actor =
                 Adapter.spawnAnonymous(system, PlacementActor.create(strategy, flare.slowWriteNodes));
         actor.tell(new PlacementActor.CandidatesChanged(IntStream.rangeClosed(1, flare.nodes.size())
-                .mapToObj(node -> new Candidate(new NodeId(node), "z" + node % 3, 1, true))
+                .mapToObj(node -> Candidates.of(new NodeId(node), "z" + node % 3, 1, true))
                 .toList()));
         return new ActorPlacement(actor, Adapter.toTyped(system));
     }

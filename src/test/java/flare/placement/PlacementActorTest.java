@@ -182,10 +182,10 @@ class PlacementActorTest {
     @EnumSource
     void sharesFollowWeights(Strategy strategy) {
         know(
-                new Candidate(new NodeId(1), "a", 2, true),
-                new Candidate(new NodeId(2), "b", 1, true),
-                new Candidate(new NodeId(3), "c", 0.5, true),
-                new Candidate(new NodeId(4), "d", 0.5, true));
+                Candidates.of(new NodeId(1), "a", 2, true),
+                Candidates.of(new NodeId(2), "b", 1, true),
+                Candidates.of(new NodeId(3), "c", 0.5, true),
+                Candidates.of(new NodeId(4), "d", 0.5, true));
         actor.run(new PlacementActor.StrategyChanged(strategy));
         Map<NodeId, Integer> copies = new HashMap<>();
         for (int i = 0; i < 4_000; i++) {
@@ -338,11 +338,11 @@ class PlacementActorTest {
     }
 
     private static Candidate usable(int node, String zone) {
-        return new Candidate(new NodeId(node), zone, 1, true);
+        return Candidates.of(new NodeId(node), zone, 1, true);
     }
 
     private static Candidate unusable(int node, String zone) {
-        return new Candidate(new NodeId(node), zone, 1, false);
+        return Candidates.of(new NodeId(node), zone, 1, false);
     }
 
     private static List<NodeId> ids(int... nodes) {

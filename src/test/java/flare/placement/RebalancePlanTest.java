@@ -56,7 +56,7 @@ class RebalancePlanTest {
         List<Candidate> before = nodes(6, 6);
         List<ChunkRecord> chunks = place(strategy, before, 1);
         List<Candidate> after = new ArrayList<>(before);
-        after.set(0, new Candidate(new NodeId(1), "z0", 3, true));
+        after.set(0, Candidates.of(new NodeId(1), "z0", 3, true));
 
         Walked walked = walk(strategy, after, chunks);
 
@@ -79,7 +79,7 @@ class RebalancePlanTest {
             int copies = 1 + random.nextInt(3);
             List<Candidate> nodes = new ArrayList<>();
             for (Candidate node : nodes(copies + random.nextInt(6), 1 + random.nextInt(4))) {
-                nodes.add(new Candidate(node.node(), node.zone(), 1 + random.nextInt(4), random.nextInt(5) > 0));
+                nodes.add(Candidates.of(node.node(), node.zone(), 1 + random.nextInt(4), random.nextInt(5) > 0));
             }
             List<ChunkRecord> chunks = new ArrayList<>();
             for (int i = 0; i < 100; i++) {
@@ -117,9 +117,9 @@ class RebalancePlanTest {
     void balancingKeepsCopiesInDistinctZones() {
         // One node alone in its zone has a copy of everything; the other zone's nodes share the rest.
         List<Candidate> nodes = List.of(
-                new Candidate(new NodeId(1), "a", 1, true),
-                new Candidate(new NodeId(2), "b", 1, true),
-                new Candidate(new NodeId(3), "b", 1, true));
+                Candidates.of(new NodeId(1), "a", 1, true),
+                Candidates.of(new NodeId(2), "b", 1, true),
+                Candidates.of(new NodeId(3), "b", 1, true));
         List<ChunkRecord> chunks = new ArrayList<>();
         for (int i = 0; i < 300; i++) {
             chunks.add(new ChunkRecord(chunk(i), MIB, 0, List.of(new NodeId(1), new NodeId(2))));
@@ -214,7 +214,7 @@ class RebalancePlanTest {
     @Test
     void movesNothingToUnusableNodeOrFromLeavingNode() {
         List<Candidate> nodes =
-                List.of(new Candidate(new NodeId(1), "a", 1, true), new Candidate(new NodeId(2), "b", 1, false));
+                List.of(Candidates.of(new NodeId(1), "a", 1, true), Candidates.of(new NodeId(2), "b", 1, false));
         for (Strategy strategy : Strategy.values()) {
             RebalancePlan plan = plan(strategy, nodes, List.of());
             for (int i = 0; i < 100; i++) {
@@ -311,7 +311,7 @@ class RebalancePlanTest {
     private static List<Candidate> inZones(String... zones) {
         List<Candidate> nodes = new ArrayList<>();
         for (String zone : zones) {
-            nodes.add(new Candidate(new NodeId(nodes.size() + 1), zone, 1, true));
+            nodes.add(Candidates.of(new NodeId(nodes.size() + 1), zone, 1, true));
         }
         return nodes;
     }
@@ -319,7 +319,7 @@ class RebalancePlanTest {
     private static List<Candidate> nodes(int count, int zones) {
         List<Candidate> nodes = new ArrayList<>();
         for (int i = 0; i < count; i++) {
-            nodes.add(new Candidate(new NodeId(i + 1), "z" + i % zones, 1, true));
+            nodes.add(Candidates.of(new NodeId(i + 1), "z" + i % zones, 1, true));
         }
         return nodes;
     }

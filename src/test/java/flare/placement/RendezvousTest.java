@@ -53,7 +53,7 @@ class RendezvousTest {
             List<Candidate> fewer = nodes(random, 3 + random.nextInt(8), 1);
             List<Candidate> more = new ArrayList<>(fewer);
             NodeId added = new NodeId(100);
-            more.add(new Candidate(added, "z0", 1 + random.nextInt(3), true));
+            more.add(Candidates.of(added, "z0", 1 + random.nextInt(3), true));
             ChunkId chunk = chunk(random);
             Set<NodeId> before = new HashSet<>(place(chunk, 3, fewer));
             Set<NodeId> after = new HashSet<>(place(chunk, 3, more));
@@ -69,9 +69,9 @@ class RendezvousTest {
     @Test
     void aNodeTakesChunksInProportionToItsWeight() {
         List<Candidate> candidates = List.of(
-                new Candidate(new NodeId(1), "a", 1, true),
-                new Candidate(new NodeId(2), "b", 2, true),
-                new Candidate(new NodeId(3), "c", 5, true));
+                Candidates.of(new NodeId(1), "a", 1, true),
+                Candidates.of(new NodeId(2), "b", 2, true),
+                Candidates.of(new NodeId(3), "c", 5, true));
         Random random = new Random(SEED);
         int chunks = 40_000;
         Map<NodeId, Integer> taken = new HashMap<>();
@@ -86,7 +86,7 @@ class RendezvousTest {
     void spreadsChunksOfRemovedNodeEvenly() {
         List<Candidate> all = new ArrayList<>();
         for (int i = 1; i <= 5; i++) {
-            all.add(new Candidate(new NodeId(i), "z", 1, true));
+            all.add(Candidates.of(new NodeId(i), "z", 1, true));
         }
         Random random = new Random(SEED);
         Map<NodeId, Integer> inherited = new HashMap<>();
@@ -144,7 +144,7 @@ class RendezvousTest {
     private static List<Candidate> nodes(Random random, int count, int zones) {
         List<Candidate> candidates = new ArrayList<>();
         for (int i = 1; i <= count; i++) {
-            candidates.add(new Candidate(
+            candidates.add(Candidates.of(
                     new NodeId(i),
                     "z" + random.nextInt(zones),
                     1 + random.nextInt(4),

@@ -22,7 +22,7 @@ final class StripeLayouts {
         for (int zone = 0; zone < zones.length; zone++) {
             for (String weight : zones[zone].split(" ", -1)) {
                 nodes.add(
-                        new Candidate(new NodeId(nodes.size() + 1), "zone-" + zone, Double.parseDouble(weight), true));
+                        Candidates.of(new NodeId(nodes.size() + 1), "zone-" + zone, Double.parseDouble(weight), true));
             }
         }
         return nodes;
@@ -32,7 +32,7 @@ final class StripeLayouts {
     static List<Candidate> random(Random random, int minNodes) {
         int zones = 1 + random.nextInt(6);
         return IntStream.rangeClosed(1, minNodes + random.nextInt(17 - minNodes))
-                .mapToObj(node -> new Candidate(
+                .mapToObj(node -> Candidates.of(
                         new NodeId(node),
                         "zone-" + random.nextInt(zones),
                         1 + random.nextInt(16),

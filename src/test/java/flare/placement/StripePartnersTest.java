@@ -17,7 +17,7 @@ class StripePartnersTest {
     void aNodeSharesStripesWithAllOthersAndAllGetTheSameNumber() {
         StripePlacer placer = new StripePlacer();
         placer.setMap(new PlacementMap(IntStream.rangeClosed(1, 9)
-                .mapToObj(id -> new Candidate(new NodeId(id), "", 1, true))
+                .mapToObj(id -> Candidates.of(new NodeId(id), "", 1, true))
                 .toList()));
         PlacementRequest request = new PlacementRequest(3, ExcludedNodes.NONE, node -> false);
 

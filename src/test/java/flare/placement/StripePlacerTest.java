@@ -112,7 +112,7 @@ class StripePlacerTest {
 
         placer.setMap(new PlacementMap(layout.stream()
                 .map(node ->
-                        new Candidate(node.node(), node.zone(), 1, !node.zone().equals("zone-0")))
+                        Candidates.of(node.node(), node.zone(), 1, !node.zone().equals("zone-0")))
                 .toList()));
         assertThat(placer.slots(2)).isEqualTo(4);
         assertThat(placer.slots(6)).isEqualTo(6);

@@ -3,6 +3,7 @@ package flare.s3;
 import flare.auth.sigv4.AccessKeyId;
 import flare.auth.sigv4.ChunkedBodies;
 import flare.auth.sigv4.Payload;
+import flare.auth.sigv4.SignedForms;
 import flare.auth.sigv4.Signer;
 import flare.auth.sigv4.WireRequest;
 import flare.s3.route.BucketRoute;
@@ -340,12 +341,12 @@ record AuthCase(S3Route route, Carrier carrier, Payload payload, Verdict verdict
                 ["starts-with", "$x-amz-algorithm", ""], ["starts-with", "$x-amz-credential", ""],
                 ["starts-with", "$x-amz-date", ""]]}""".formatted(expiration);
         String base64 = Base64.getEncoder().encodeToString(SignedClient.bytes(policy));
-        Map<String, String> right = SignedClient.SIGNER.signPolicy(base64, now);
+        Map<String, String> right = SignedForms.fields(SignedClient.SIGNER, base64, now);
         AccessKeyId key = verdict == Verdict.UNKNOWN_KEY ? new AccessKeyId("stranger") : SignedClient.KEY;
         key = verdict.isOfUser() ? verdict.key() : key;
         String region = verdict == Verdict.WRONG_REGION ? "eu-west-1" : SignedClient.REGION;
         Map<String, String> fields =
-                new TreeMap<>(new Signer(key, SignedClient.SECRET, region).signPolicy(base64, now));
+                new TreeMap<>(SignedForms.fields(new Signer(key, SignedClient.SECRET, region), base64, now));
         fields.put("key", "posted");
         String signature = right.getOrDefault("x-amz-signature", "");
         if (verdict == Verdict.BAD_SIGNATURE) {

@@ -3,6 +3,7 @@ package flare.s3;
 import static flare.s3.SignedPort.NOW;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import flare.auth.sigv4.SignedForms;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -39,8 +40,8 @@ class FormRowsTest {
                 {"expiration": "%s", "conditions": [{"bucket": "object"}, {"x-amz-algorithm": "AWS4-HMAC-SHA256"},
                  {"x-amz-credential": "root/20260102/us-east-1/s3/aws4_request"}, {"x-amz-date": "20260102T030405Z"}, %s]}
                 """.formatted(expiration, conditions);
-        Map<String, String> fields = new TreeMap<>(
-                SignedClient.SIGNER.signPolicy(Base64.getEncoder().encodeToString(SignedClient.bytes(policy)), NOW));
+        Map<String, String> fields = new TreeMap<>(SignedForms.fields(
+                SignedClient.SIGNER, Base64.getEncoder().encodeToString(SignedClient.bytes(policy)), NOW));
         fields.put("key", "precious");
         return fields;
     }

@@ -17,6 +17,7 @@ import flare.s3.wire.Responses;
 import flare.s3.wire.S3Request;
 import flare.s3.wire.S3Xml;
 import flare.telemetry.FinishedRequest;
+import flare.telemetry.audit.AuditEntry;
 import flare.util.xml.XmlElement;
 import java.net.InetAddress;
 import java.time.Clock;
@@ -47,7 +48,8 @@ class KeepAliveResponsesTest {
                     "POST",
                     "/object/key?uploadId=1",
                     Headers.of(Map.<String, String>of()),
-                    Optional.empty()),
+                    Optional.empty(),
+                    AuditEntry.NONE),
             new flare.model.Origin(InetAddress.getLoopbackAddress(), false),
             Instant.EPOCH,
             "POST",

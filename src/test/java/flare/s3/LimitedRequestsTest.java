@@ -10,6 +10,7 @@ import flare.auth.iam.UserAccounts;
 import flare.auth.iam.UserService;
 import flare.auth.sigv4.AccessKeyId;
 import flare.auth.sigv4.SecretKey;
+import flare.auth.sigv4.SignedForms;
 import flare.auth.sigv4.Signer;
 import flare.auth.sigv4.Verifier;
 import flare.metadata.InMemoryMetadata;
@@ -181,10 +182,10 @@ class LimitedRequestsTest {
                  ["starts-with", "$x-amz-algorithm", ""], ["starts-with", "$x-amz-credential", ""],
                  ["starts-with", "$x-amz-date", ""]]}""";
         List<String> fields = new ArrayList<>(List.of("key", key));
-        caller(accessKey)
-                .signer()
-                .orElseThrow()
-                .signPolicy(Base64.getEncoder().encodeToString(SignedClient.bytes(policy)), Instant.now())
+        SignedForms.fields(
+                        caller(accessKey).signer().orElseThrow(),
+                        Base64.getEncoder().encodeToString(SignedClient.bytes(policy)),
+                        Instant.now())
                 .forEach((name, value) -> fields.addAll(List.of(name, value)));
         return new TestCaller(port, Optional.empty())
                 .send(

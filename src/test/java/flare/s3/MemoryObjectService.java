@@ -88,6 +88,11 @@ public final class MemoryObjectService implements ObjectService {
     }
 
     @Override
+    public boolean isUnderPressure() {
+        return false;
+    }
+
+    @Override
     public CompletionStage<ObjectInfo> put(PutRequest request, Source<ByteString, ?> body) {
         Optional<Fault> error = putFault.or(() -> missing(request.bucket()));
         if (error.isPresent()) {
@@ -151,7 +156,7 @@ public final class MemoryObjectService implements ObjectService {
             ByteString bytes = wanted.map(part -> stored.bytes().slice((int) part.offset(), (int) part.end()))
                     .orElse(stored.bytes());
             return CompletableFuture.completedFuture(
-                    new ObjectRead(stored.info(), wanted, download.apply(Source.single(bytes))));
+                    new ObjectRead(stored.info(), wanted, download.apply(Source.single(bytes)), Optional.empty()));
         } catch (FlareException e) {
             return CompletableFuture.failedFuture(e);
         }
@@ -273,7 +278,7 @@ public final class MemoryObjectService implements ObjectService {
     @Override
     public CompletionStage<Deletion> deleteWithStamp(
             BucketRef bucket, ObjectKey key, WriteCondition condition, String sourceStamp) {
-        return delete(new VersionRef(bucket, key, Optional.empty()), condition);
+        return delete(new VersionRef(bucket, key, Optional.empty()), condition, false);
     }
 
     @Override

@@ -2,6 +2,7 @@ package flare.s3;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import flare.auth.sigv4.SignedForms;
 import flare.auth.sigv4.WireRequest;
 import flare.model.BucketName;
 import flare.model.BucketRef;
@@ -311,8 +312,10 @@ class PolicyEvaluationRequestsTest {
         Map<String, String> all = new TreeMap<>(fields);
         Instant now = Instant.now();
         who.signer()
-                .ifPresent(signer -> all.putAll(signer.signPolicy(
-                        Base64.getEncoder().encodeToString(SignedClient.bytes(formPolicy(now, bucket, fields))), now)));
+                .ifPresent(signer -> all.putAll(SignedForms.fields(
+                        signer,
+                        Base64.getEncoder().encodeToString(SignedClient.bytes(formPolicy(now, bucket, fields))),
+                        now)));
         StringBuilder body = new StringBuilder();
         all.forEach((name, value) -> body.append("--edge\r\nContent-Disposition: form-data; name=\"")
                 .append(name)

@@ -5,6 +5,7 @@ import static flare.s3.SignedClient.with;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import flare.auth.sigv4.Payload;
+import flare.auth.sigv4.SignedForms;
 import flare.auth.sigv4.WireRequest;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -110,7 +111,7 @@ class SecretsInErrorsTest {
                 {"expiration": "2999-01-01T00:00:00Z",
                  "conditions": [{"x-amz-server-side-encryption-customer-key": "%s"}]}""".formatted(SECRET);
         String policy = Base64.getEncoder().encodeToString(SignedClient.bytes(json));
-        Map<String, String> fields = new HashMap<>(SignedClient.SIGNER.signPolicy(policy, Instant.now()));
+        Map<String, String> fields = new HashMap<>(SignedForms.fields(SignedClient.SIGNER, policy, Instant.now()));
         fields.put("policy", policy);
 
         assertThat(postForm(fields)).contains("AccessDenied", "customer-key").doesNotContain(SECRET);

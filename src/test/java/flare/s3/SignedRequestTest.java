@@ -6,6 +6,7 @@ import flare.auth.iam.RootAccount;
 import flare.auth.sigv4.AccessKeyId;
 import flare.auth.sigv4.Payload;
 import flare.auth.sigv4.SecretKey;
+import flare.auth.sigv4.SignedForms;
 import flare.auth.sigv4.Signer;
 import flare.auth.sigv4.Verifier;
 import flare.auth.sigv4.WireRequest;
@@ -264,7 +265,7 @@ class SignedRequestTest {
                  ["content-length-range", 0, %d], {"x-amz-algorithm": "AWS4-HMAC-SHA256"},
                  {"x-amz-credential": "%s"}, ["starts-with", "$x-amz-date", ""]]}
                 """.formatted(now.plusSeconds(60), prefix, maxBytes, credential);
-        return SIGNER.signPolicy(Base64.getEncoder().encodeToString(bytes(text)), now);
+        return SignedForms.fields(SIGNER, Base64.getEncoder().encodeToString(bytes(text)), now);
     }
 
     private static RawClient.Response form(String target, Map<String, String> fields, String key, String file)

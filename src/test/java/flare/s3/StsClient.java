@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import flare.auth.sigv4.AccessKeyId;
 import flare.auth.sigv4.Payload;
 import flare.auth.sigv4.SecretKey;
+import flare.auth.sigv4.SignedForms;
 import flare.auth.sigv4.Signer;
 import flare.auth.sigv4.WireRequest;
 import flare.model.PercentCode;
@@ -167,7 +168,7 @@ public record StsClient(int port, String accessKey, String secretKey, String tok
                         "policy", policy,
                         "signature", version2(policy),
                         "x-amz-security-token", token)
-                : signer().signPolicy(policy, Instant.now());
+                : SignedForms.fields(signer(), policy, Instant.now());
         List<String> all = new ArrayList<>(List.of("key", key));
         signed.forEach((name, value) -> all.addAll(List.of(name, value)));
         String body = FormUploadTest.form(all.toArray(String[]::new));

@@ -123,7 +123,7 @@ class StsRequestsTest {
         assertError(session.get("/photos/public/a"), 400, "InvalidToken");
         assertError(root.call("AssumeRole", "RoleArn", role("temp")), 403, "AccessDenied");
 
-        server.port.users.remove(id).toCompletableFuture().join();
+        server.port.users.remove(id, Optional.empty()).toCompletableFuture().join();
         server.user("temp", '3', Optional.of(BuiltinPolicy.READWRITE.json()));
         assertError(session.get("/photos/public/a"), 400, "InvalidToken");
     }

@@ -63,7 +63,7 @@ class UserRequestsTest {
         metadata.setUnavailable(false);
         for (UserService.KeyHolder holder : users.findAccessKey("ANNA").toCompletableFuture().join().stream()
                 .toList()) {
-            await(users.remove(holder.user().id()));
+            await(users.remove(holder.user().id(), Optional.empty()));
         }
         await(users.create(profile(ANNA, "anna", Optional.of("Anna <the first>")), Optional.of(pair("ANNA"))));
     }
@@ -133,7 +133,7 @@ class UserRequestsTest {
         await(users.removeKey(ANNA, "A2"));
         assertError(send(port, "A2", "a secret of A2", "GET", "/"), 403, "InvalidAccessKeyId", "A2");
         assertThat(asAnna("GET", "/").status()).isEqualTo(200);
-        await(users.remove(ANNA));
+        await(users.remove(ANNA, Optional.empty()));
         assertError(asAnna("GET", "/"), 403, "InvalidAccessKeyId", "ANNA");
     }
 
@@ -147,7 +147,7 @@ class UserRequestsTest {
         assertError(send(port, "SHARED", "a secret of SHARED", "GET", "/"), 403, "SignatureDoesNotMatch", "SHARED");
         assertThat(send(port, "SHARED", "a secret of its own", "GET", "/").body())
                 .contains(ANNA.value());
-        await(users.remove(BOB));
+        await(users.remove(BOB, Optional.empty()));
     }
 
     @Test

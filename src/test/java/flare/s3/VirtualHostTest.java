@@ -6,6 +6,7 @@ import flare.auth.iam.RootAccount;
 import flare.auth.sigv4.AccessKeyId;
 import flare.auth.sigv4.Payload;
 import flare.auth.sigv4.SecretKey;
+import flare.auth.sigv4.SignedForms;
 import flare.auth.sigv4.Signer;
 import flare.auth.sigv4.Verifier;
 import flare.auth.sigv4.WireRequest;
@@ -285,8 +286,8 @@ class VirtualHostTest {
                  {"x-amz-algorithm": "AWS4-HMAC-SHA256"}, {"x-amz-credential": "%s"},
                  ["starts-with", "$x-amz-date", ""]]}
                 """.formatted(now.plusSeconds(60), credential);
-        Map<String, String> fields = new TreeMap<>(
-                SIGNER.signPolicy(Base64.getEncoder().encodeToString(policy.getBytes(StandardCharsets.UTF_8)), now));
+        Map<String, String> fields = new TreeMap<>(SignedForms.fields(
+                SIGNER, Base64.getEncoder().encodeToString(policy.getBytes(StandardCharsets.UTF_8)), now));
         fields.put("key", "k");
         String body = FormUploadTest.form(fields.entrySet().stream()
                 .flatMap(field -> List.of(field.getKey(), field.getValue()).stream())

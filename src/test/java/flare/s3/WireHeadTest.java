@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import flare.auth.iam.RootAccount;
 import flare.auth.sigv4.ChunkedBody;
 import flare.auth.sigv4.SecretKey;
+import flare.auth.sigv4.SignatureClaim;
 import flare.auth.sigv4.SignatureRejectedException;
 import flare.auth.sigv4.SignedRequests;
 import flare.auth.sigv4.SignedRequests.Signed;
@@ -94,12 +95,12 @@ class WireHeadTest {
     /** Records the signer and then fails the request. */
     private CompletionStage<AuthenticatedRequest> authenticate(Operation operation, S3Request head, RequestBody body) {
         try {
-            VerifiedRequest verified =
-                    verifier.verify(verifier.claim(WireHead.of(head, body)).orElseThrow(), SECRET, now);
+            SignatureClaim claim = verifier.claim(WireHead.of(head, body)).orElseThrow();
+            VerifiedRequest verified = verifier.verify(claim, SECRET, now);
             if (verified.payload().mode().isChunked()) {
                 assertThat(ChunkedBody.of(verified).decodedBytes()).isNotNegative();
             }
-            verdicts.add(verified.accessKey().text());
+            verdicts.add(claim.accessKey().text());
         } catch (SignatureRejectedException e) {
             verdicts.add(e.fault() + ": " + e.getMessage());
         }

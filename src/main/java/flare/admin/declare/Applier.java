@@ -72,13 +72,9 @@ public final class Applier implements Declarations {
         return new ApplyResult(changes, warnings(declaration, plan));
     }
 
-    /** Makes every change that is possible. Throws {@link FlareException} if the cluster is unavailable. */
-    ApplyResult applyPossibleChanges(Declaration declaration) {
-        return applyPossibleChanges(declaration, declaration);
-    }
-
     /**
-     * Applies the server's own declaration, which does not restore access that was withdrawn by hand.
+     * Applies the server's own declaration, which does not restore access that was withdrawn by hand. Makes every change that
+     * is possible. Throws {@link FlareException} if the cluster is unavailable.
      *
      * @param part the subjects to apply
      */

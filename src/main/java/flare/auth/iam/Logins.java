@@ -80,12 +80,10 @@ public final class Logins {
         return isAccessKey(accessKey) && new AccessKeyId(accessKey).looksTemporary();
     }
 
-    /** Returns empty for wrong credentials. Fails with UNKNOWN_ACCESS_KEY if they are correct but disabled. */
-    public CompletionStage<Optional<Login>> logIn(String accessKey, String secretKey) {
-        return logIn(accessKey, secretKey, AuditEntry.NONE);
-    }
-
-    /** Like {@link #logIn(String, String)}, and records the access key even if the secret key is wrong. */
+    /**
+     * Returns empty for wrong credentials. Fails with UNKNOWN_ACCESS_KEY if they are correct but disabled. Records the access
+     * key even if the secret key is wrong.
+     */
     public CompletionStage<Optional<Login>> logIn(String accessKey, String secretKey, AuditEntry audit) {
         AccessKeyId id;
         SecretKey provided;

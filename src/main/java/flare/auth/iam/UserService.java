@@ -121,10 +121,6 @@ public final class UserService {
     }
 
     /** Removes a user with all keys and policies. The user's buckets and objects remain and keep their owner id. */
-    public CompletionStage<Void> remove(CanonicalId user) {
-        return remove(user, Optional.empty());
-    }
-
     public CompletionStage<Void> remove(CanonicalId user, Optional<SettingCondition> condition) {
         return find(user)
                 .thenCompose(

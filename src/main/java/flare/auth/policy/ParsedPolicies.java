@@ -53,11 +53,6 @@ public final class ParsedPolicies {
 
     private final Map<PolicyName, Policy> builtins = new ConcurrentHashMap<>();
 
-    /** Cached version of {@link Policy#ofUser}. */
-    public Policy ofUser(Document json) {
-        return policies.getOrParse(new Source(Optional.empty(), json));
-    }
-
     /** Cached version of {@link BucketAccess#of}. */
     public BucketAccess of(BucketInfo bucket) {
         return BucketAccess.of(

@@ -4,14 +4,13 @@ import flare.model.PercentCode;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** Client-side signing of S3 requests, presigned URLs and POST policies. */
+/** Client-side signing of S3 requests and presigned URLs. */
 public final class Signer {
 
     private static final String TOKEN_FIELD = "x-amz-security-token";
@@ -33,7 +32,7 @@ public final class Signer {
         this.sessionToken = sessionToken;
     }
 
-    /** Returns a signer for temporary credentials, which adds the token to requests, URLs and forms. */
+    /** Returns a signer for temporary credentials, which adds the token to requests and URLs. */
     public Signer withSessionToken(String token) {
         return new Signer(accessKey, secret, region, Optional.of(token));
     }
@@ -82,19 +81,6 @@ public final class Signer {
         return withQuery(request, String.join("&", query));
     }
 
-    /** Returns the form fields that contain the policy and its signature. The policy must allow these fields. */
-    public Map<String, String> signPolicy(String base64Policy, Instant time) {
-        Credential credential = credential(time);
-        Map<String, String> fields = new LinkedHashMap<>();
-        fields.put("x-amz-algorithm", SigningKey.ALGORITHM);
-        fields.put("x-amz-credential", credential.text());
-        fields.put("x-amz-date", AmzDate.format(time));
-        sessionToken.ifPresent(token -> fields.put(TOKEN_FIELD, token));
-        fields.put("policy", base64Policy);
-        fields.put("x-amz-signature", key(credential).sign(base64Policy).text());
-        return fields;
-    }
-
     private Signature signature(
             WireRequest request, List<String> names, Payload payload, Credential credential, Instant time) {
         // The first candidate has the path and query exactly as they will be sent.
@@ -104,11 +90,11 @@ public final class Signer {
         return key(credential).signRequest(time, canonical);
     }
 
-    private SigningKey key(Credential credential) {
+    SigningKey key(Credential credential) {
         return new SigningKey(secret, credential.scope());
     }
 
-    private Credential credential(Instant time) {
+    Credential credential(Instant time) {
         return new Credential(accessKey, new CredentialScope(AmzDate.dayOf(time), region, CredentialScope.S3));
     }
 

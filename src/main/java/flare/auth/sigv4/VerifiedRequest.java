@@ -20,14 +20,6 @@ public final class VerifiedRequest {
         };
     }
 
-    public AccessKeyId accessKey() {
-        return claim.accessKey();
-    }
-
-    public SignatureClaim.Location location() {
-        return claim.location();
-    }
-
     /** Returns the signed {@code x-amz-content-sha256} value. The caller must still verify the body against it. */
     public Payload payload() {
         return claim.payload();

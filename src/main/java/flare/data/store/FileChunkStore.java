@@ -124,13 +124,8 @@ public final class FileChunkStore implements AutoCloseable {
     /**
      * Opens a data directory and formats it if it is new. Throws a {@link DataNodeException} with a message for the
      * operator if the directory is in use, is corrupt, or belongs to a cluster other than {@code expectedCluster}.
+     * If {@code expectedNode} is present, the directory must already hold that node.
      */
-    public static FileChunkStore open(
-            Path directory, Optional<UUID> expectedCluster, DataSettings settings, Clock clock) {
-        return open(directory, Optional.empty(), expectedCluster, settings, clock);
-    }
-
-    /** Opens a data directory. If {@code expectedNode} is present, the directory must already hold that node. */
     public static FileChunkStore open(
             Path directory,
             Optional<UUID> expectedNode,

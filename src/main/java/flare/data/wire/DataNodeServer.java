@@ -95,11 +95,6 @@ public final class DataNodeServer {
         this.clock = clock;
     }
 
-    /** @param tls if present, clients must use TLS and present a node certificate */
-    public CompletionStage<HttpServer> bind(String host, int port, Optional<NodeCertificate> tls) {
-        return bind(system, settings, new InetSocketAddress(host, port), tls, handler());
-    }
-
     static CompletionStage<HttpServer> bind(
             ActorSystem<?> system,
             DataSettings settings,
@@ -116,7 +111,7 @@ public final class DataNodeServer {
                 handler);
     }
 
-    /** Like {@link #bind(String, int, Optional)}, for a node that announces its stop. */
+    /** @param tls if present, clients must use TLS and present a node certificate */
     public CompletionStage<HttpServer> bind(String host, int port, Optional<NodeCertificate> tls, StopNotice notice) {
         // A node that only its own process uses never gets a request.
         var handler = LazyRoutes.of(this::handler);

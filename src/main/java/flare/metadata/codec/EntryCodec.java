@@ -24,14 +24,6 @@ public final class EntryCodec {
         public Entry {
             commands = List.copyOf(commands);
         }
-
-        public Entry(long stampMillis, List<Envelope> commands) {
-            this(LogTime.of(stampMillis), commands);
-        }
-
-        public long stampMillis() {
-            return time.stampMillis();
-        }
     }
 
     private EntryCodec() {}
@@ -144,10 +136,6 @@ public final class EntryCodec {
         return WireFormat.getTagFieldNumber(tag) == flare.metadata.wire.Entry.STAMP_MILLIS_FIELD_NUMBER
                 ? in.readInt64()
                 : 0;
-    }
-
-    static Entry decode(byte[] encoded) throws IOException {
-        return decode(ByteBuffer.wrap(encoded));
     }
 
     /**

@@ -28,12 +28,8 @@ public record LogTime(
     /** The lowest running time of an entry. It stands for no time at all, because 0 has another meaning. */
     public static final long NOTHING_WITNESSED = 1;
 
-    public LogTime(long stampMillis, long earliestMillis, boolean disputed) {
-        this(stampMillis, earliestMillis, disputed, 0, 0);
-    }
-
     public LogTime(long stampMillis, long earliestMillis) {
-        this(stampMillis, earliestMillis, false);
+        this(stampMillis, earliestMillis, false, 0, 0);
     }
 
     /** Returns this time with a lower bound on the real time that is no later than the given one. */

@@ -134,7 +134,8 @@ final class SuspendedMetadata implements Metadata, AutoCloseable {
                 last.index(),
                 last.index(),
                 false,
-                source.map(own -> Set.copyOf(own.voters().get(0))).orElse(Set.of()));
+                source.map(own -> Set.copyOf(own.voters().get(0))).orElse(Set.of()),
+                -1);
     }
 
     @Override

@@ -40,11 +40,6 @@ public interface ReplicatedState extends AutoCloseable {
      */
     List<Outcome> apply(Position position, LogTime time, List<Envelope> commands) throws IOException;
 
-    /** Applies an entry whose timestamp is assumed to be correct. */
-    default List<Outcome> apply(Position position, long stampMillis, List<Envelope> commands) throws IOException {
-        return apply(position, LogTime.of(stampMillis), commands);
-    }
-
     /** Advances the position past an entry without commands, such as a configuration change. */
     void skip(Position position) throws IOException;
 

@@ -55,10 +55,6 @@ public record LifecycleRule(
             tags = Collections.unmodifiableMap(new LinkedHashMap<>(tags));
         }
 
-        public static Filter prefix(String prefix) {
-            return new Filter(Form.SINGLE, Optional.of(prefix), Map.of(), Optional.empty(), Optional.empty());
-        }
-
         public boolean isBySize() {
             return largerThan.isPresent() || smallerThan.isPresent();
         }
@@ -87,10 +83,6 @@ public record LifecycleRule(
                 throw new IllegalArgumentException(
                         "An expiration needs exactly one of Days (at least 1), Date and ExpiredObjectDeleteMarker");
             }
-        }
-
-        public static Expiration afterDays(int days) {
-            return new Expiration(Optional.of(days), Optional.empty(), false);
         }
     }
 

@@ -37,10 +37,6 @@ public record LifecycleRules(List<LifecycleRule> rules, String minimumSize) {
         }
     }
 
-    public LifecycleRules(List<LifecycleRule> rules) {
-        this(rules, DEFAULT_MINIMUM_SIZE);
-    }
-
     /** The properties of a version that rules depend on. */
     public record Version(ObjectKey key, long size, Map<String, String> tags, Instant written) {
 

@@ -173,7 +173,7 @@ public final class ReadPath {
             ReadGuard guard = new ReadGuard(
                     lease, environment.session(), metrics, this::isUnderPressure, ReadGuard.RATE_INTERVAL);
             lease.expireWith(scheduleExpiry(lease));
-            return new ObjectRead(info, range, bytes.via(guard));
+            return new ObjectRead(info, range, bytes.via(guard), Optional.empty());
         });
     }
 

@@ -166,7 +166,8 @@ public final class MetadataBucketService implements BucketService {
                         environment.metadata(),
                         bucket,
                         ReplicationRules.parse(document.bytes()).rules()))
-                .thenCompose(checked -> done(new ChangeCommand.SetRules(bucket, purpose, document, destinations)));
+                .thenCompose(checked ->
+                        done(new ChangeCommand.SetRules(bucket, purpose, document, destinations, Optional.empty())));
     }
 
     private CompletionStage<Void> setNotifications(BucketId bucket, NotificationRules rules, int attempt) {

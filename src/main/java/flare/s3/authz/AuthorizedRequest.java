@@ -18,11 +18,6 @@ public record AuthorizedRequest(
         RequestPermissions permissions,
         Optional<CredentialCheck> credentialCheck) {
 
-    public AuthorizedRequest(
-            Principal principal, S3Request head, RequestContent content, RequestPermissions permissions) {
-        this(principal, head, content, permissions, Optional.empty());
-    }
-
     public static AuthorizedRequest of(AuthenticatedRequest request, RequestPermissions permissions) {
         return new AuthorizedRequest(
                 request.principal(), request.head(), request.content(), permissions, request.credentialCheck());

@@ -80,7 +80,11 @@ public final class AnonymousReader {
                         .thenCompose(permissions -> handlers.apply(
                                         operation,
                                         new AuthorizedRequest(
-                                                Principal.ANONYMOUS, head, request.content(), permissions))
+                                                Principal.ANONYMOUS,
+                                                head,
+                                                request.content(),
+                                                permissions,
+                                                Optional.empty()))
                                 .exceptionallyCompose(failure ->
                                         CompletableFuture.failedFuture(hideExistence(failure, permissions)))));
     }

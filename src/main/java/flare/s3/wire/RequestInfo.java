@@ -23,11 +23,6 @@ public record RequestInfo(
         Optional<Operation> operation,
         AuditEntry audit) {
 
-    public RequestInfo(
-            String id, String host, String method, String target, Headers headers, Optional<Operation> operation) {
-        this(id, host, method, target, headers, operation, AuditEntry.NONE);
-    }
-
     String path() {
         int mark = target.indexOf('?');
         return mark < 0 ? target : target.substring(0, mark);

@@ -165,7 +165,15 @@ final class Delivery {
                                 || !scan.after()
                                         .equals(saved.scan().orElseThrow().after())));
         Progress progress = new Progress(
-                saved.id(), saved.rulesRevision(), position.cursor(), replay, List.of(), List.of(), lastError());
+                saved.id(),
+                saved.rulesRevision(),
+                position.cursor(),
+                replay,
+                List.of(),
+                List.of(),
+                lastError(),
+                "",
+                false);
         boolean changed = progress.cursor() > saved.cursor()
                 || replay.isPresent()
                 || !progress.lastError().equals(saved.lastError());

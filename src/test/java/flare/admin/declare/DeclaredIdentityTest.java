@@ -65,7 +65,8 @@ class DeclaredIdentityTest {
     }
 
     private ApplyResult apply(String text) {
-        return applier().applyPossibleChanges(DeclarationReaderTest.read(text));
+        Declaration declaration = DeclarationReaderTest.read(text);
+        return applier().applyPossibleChanges(declaration, declaration);
     }
 
     private List<String> applied(String text) {
@@ -312,12 +313,13 @@ class DeclaredIdentityTest {
     void anIncompleteForkDoesNotHoldBackTheUsers() {
         try (TestPort port = new TestPort()) {
             port.objects.buckets.forking = true;
+            Declaration declaration = DeclarationReaderTest.read("buckets.object.lifecycle = 1d, users.anna {}");
             ApplyResult result = new Applier(
                             new Cluster(metadata, users(), port.operator, null, true),
                             Optional.of("root"),
                             oidc,
                             Runnable::run)
-                    .applyPossibleChanges(DeclarationReaderTest.read("buckets.object.lifecycle = 1d, users.anna {}"));
+                    .applyPossibleChanges(declaration, declaration);
             assertThat(result.changes()).anyMatch(change -> change.subject().equals("user anna") && change.applied());
         }
     }

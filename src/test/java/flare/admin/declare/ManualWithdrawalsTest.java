@@ -46,9 +46,10 @@ class ManualWithdrawalsTest {
 
     @SuppressWarnings("NullAway") // Only buckets need the S3 client.
     private ApplyResult start(String text) {
+        Declaration declaration = DeclarationReaderTest.read("name = a\n" + text);
         Cluster cluster = new Cluster(metadata, users, null, null, true);
         return new Applier(cluster, Optional.of("root"), OidcSettings.of(Map.of()), Runnable::run)
-                .applyPossibleChanges(DeclarationReaderTest.read("name = a\n" + text));
+                .applyPossibleChanges(declaration, declaration);
     }
 
     private UserInfo anna() {

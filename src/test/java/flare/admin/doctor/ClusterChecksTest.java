@@ -89,7 +89,7 @@ class ClusterChecksTest {
 
         @Override
         public RaftStatus status() {
-            return new RaftStatus("a", leader, 3, OptionalLong.empty(), 9, 9, true, Set.of("a", "b", "c"));
+            return new RaftStatus("a", leader, 3, OptionalLong.empty(), 9, 9, true, Set.of("a", "b", "c"), -1);
         }
 
         @Override

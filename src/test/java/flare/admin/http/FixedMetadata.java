@@ -219,6 +219,6 @@ final class FixedMetadata implements Metadata {
 
     @Override
     public RaftStatus status() {
-        return new RaftStatus("api-1", Optional.of("api-1"), 3, OptionalLong.of(3), 95, 96, sessionLive, voters);
+        return new RaftStatus("api-1", Optional.of("api-1"), 3, OptionalLong.of(3), 95, 96, sessionLive, voters, -1);
     }
 }

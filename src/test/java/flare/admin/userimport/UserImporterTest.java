@@ -175,8 +175,8 @@ class UserImporterTest {
     @Test
     void doesNotRecreateWhatWasRemovedInFlare() {
         run();
-        await(users.remove(user("ben").id()));
-        await(users.remove(user("root-keys").id()));
+        await(users.remove(user("ben").id(), Optional.empty()));
+        await(users.remove(user("root-keys").id(), Optional.empty()));
         await(users.removeKey(user("anna").id(), "anna-get"));
 
         assertThat(subjects(run(), Kind.DIFFERENCE)).contains("user ben", "key anna-get", "key job");
@@ -187,7 +187,7 @@ class UserImporterTest {
     void overwritingRestoresMinioState() {
         run();
         List<String> imported = permissions();
-        await(users.remove(user("ben").id()));
+        await(users.remove(user("ben").id(), Optional.empty()));
         await(users.declareKey(user("anna").id(), new AccessCredentials("anna", "rotated-in-flare")));
         await(users.policies()
                 .changeUser(user("anna").id(), Change.none(), Change.removing(Set.of(new GroupName("staff")))));

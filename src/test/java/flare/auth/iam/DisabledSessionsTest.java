@@ -11,6 +11,7 @@ import flare.model.CanonicalId;
 import flare.model.user.AccessCredentials;
 import flare.model.user.UserName;
 import flare.model.user.UserProfile;
+import flare.telemetry.audit.AuditEntry;
 import flare.testing.SetClock;
 import java.time.Duration;
 import java.util.Optional;
@@ -44,7 +45,8 @@ class DisabledSessionsTest {
                         KEY,
                         await(accounts.find(KEY)).orElseThrow(),
                         new SessionRequest(Duration.ofHours(1), Optional.empty(), Optional.empty())));
-        String login = logins.token(await(logins.logIn(KEY.text(), SECRET)).orElseThrow());
+        String login = logins.token(
+                await(logins.logIn(KEY.text(), SECRET, AuditEntry.NONE)).orElseThrow());
 
         await(users.enable(ANNA, true));
         await(users.enableKey(ANNA, KEY.text(), true));
@@ -57,7 +59,7 @@ class DisabledSessionsTest {
         assertThat(await(logins.verifyToken(login))).isEmpty();
         assertThatThrownBy(() -> await(accounts.findTemporary(session.accessKey(), session.sessionToken())))
                 .hasMessageContaining("Wrong signature");
-        assertThat(await(logins.logIn(KEY.text(), SECRET))).isPresent();
+        assertThat(await(logins.logIn(KEY.text(), SECRET, AuditEntry.NONE))).isPresent();
     }
 
     private static <T> T await(CompletionStage<T> stage) {

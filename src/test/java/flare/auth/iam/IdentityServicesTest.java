@@ -33,6 +33,7 @@ import flare.model.user.TrustRule;
 import flare.model.user.UserInfo;
 import flare.model.user.UserName;
 import flare.model.user.UserProfile;
+import flare.telemetry.audit.AuditEntry;
 import flare.testing.Seed;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -171,7 +172,7 @@ class IdentityServicesTest {
         assertFails(policies.removeGroup(OPS), Fault.IN_USE, "has the member anna");
         assertFails(policies.putPolicy(new PolicyName("admin"), new byte[1]), Fault.INVALID_ARGUMENT, "built in");
 
-        await(users.remove(ANNA));
+        await(users.remove(ANNA, Optional.empty()));
         await(policies.removeGroup(OPS));
         await(policies.removePolicy(SHARED));
     }
@@ -234,7 +235,8 @@ class IdentityServicesTest {
     void endingSessionsReplacesTheSecretAndEndsConsoleLogins() {
         Logins logins =
                 new Logins(new RootAccount(new AccessKeyId("root"), SecretKey.of(SECRET)), users, Clock.systemUTC());
-        String token = logins.token(await(logins.logIn("ANNA", SECRET)).orElseThrow());
+        String token = logins.token(
+                await(logins.logIn("ANNA", SECRET, AuditEntry.NONE)).orElseThrow());
         UserInfo without = await(users.find(ANNA)).orElseThrow();
         Optional<SessionSecret> first =
                 await(users.ensureSessionSecret(without)).sessionSecret();
@@ -249,8 +251,8 @@ class IdentityServicesTest {
                 .isPresent()
                 .isNotEqualTo(first);
         assertThat(await(logins.verifyToken(token))).isEmpty();
-        assertThat(await(logins.verifyToken(
-                        logins.token(await(logins.logIn("ANNA", SECRET)).orElseThrow()))))
+        assertThat(await(logins.verifyToken(logins.token(
+                        await(logins.logIn("ANNA", SECRET, AuditEntry.NONE)).orElseThrow()))))
                 .isPresent();
     }
 

@@ -9,6 +9,7 @@ import flare.model.CanonicalId;
 import flare.model.user.AccessCredentials;
 import flare.model.user.UserName;
 import flare.model.user.UserProfile;
+import flare.telemetry.audit.AuditEntry;
 import flare.testing.SetClock;
 import java.time.Duration;
 import java.util.Optional;
@@ -29,7 +30,7 @@ class LoginsTest {
     }
 
     private Login begun() {
-        return logins.logIn("root@example.com", SECRET)
+        return logins.logIn("root@example.com", SECRET, AuditEntry.NONE)
                 .toCompletableFuture()
                 .join()
                 .orElseThrow();
@@ -48,8 +49,8 @@ class LoginsTest {
         Logins again = new Logins(root(SECRET), restarted::findPrincipal, restarted.rootSessions(), clock);
 
         assertThat(read(again, old)).isEmpty();
-        String early =
-                again.token(await(again.logIn("root@example.com", SECRET)).orElseThrow());
+        String early = again.token(
+                await(again.logIn("root@example.com", SECRET, AuditEntry.NONE)).orElseThrow());
         await(restarted.rootSessions().record(SecretKey.of(SECRET)));
         assertThat(read(again, old)).isEmpty();
         assertThat(read(again, early)).isPresent();
@@ -115,12 +116,16 @@ class LoginsTest {
 
     @Test
     void requiresCorrectAccessKeyAndSecretKey() {
-        assertThat(logins.logIn("root@example.com", "the root secre")
+        assertThat(logins.logIn("root@example.com", "the root secre", AuditEntry.NONE)
                         .toCompletableFuture()
                         .join())
                 .isEmpty();
-        assertThat(logins.logIn("root", SECRET).toCompletableFuture().join()).isEmpty();
-        assertThat(logins.logIn("", "").toCompletableFuture().join()).isEmpty();
+        assertThat(logins.logIn("root", SECRET, AuditEntry.NONE)
+                        .toCompletableFuture()
+                        .join())
+                .isEmpty();
+        assertThat(logins.logIn("", "", AuditEntry.NONE).toCompletableFuture().join())
+                .isEmpty();
     }
 
     @Test
@@ -134,14 +139,16 @@ class LoginsTest {
                 Optional.empty());
         AccessCredentials key = new AccessCredentials("ANNA", SECRET);
         await(users.create(anna, Optional.of(key)));
-        String first = ofUsers.token(await(ofUsers.logIn("ANNA", SECRET)).orElseThrow());
+        String first = ofUsers.token(
+                await(ofUsers.logIn("ANNA", SECRET, AuditEntry.NONE)).orElseThrow());
 
         await(users.endSessions(anna.id()));
-        await(users.remove(anna.id()));
+        await(users.remove(anna.id(), Optional.empty()));
         await(users.create(anna, Optional.of(key)));
         assertThat(read(ofUsers, first)).isEmpty();
 
-        String second = ofUsers.token(await(ofUsers.logIn("ANNA", SECRET)).orElseThrow());
+        String second = ofUsers.token(
+                await(ofUsers.logIn("ANNA", SECRET, AuditEntry.NONE)).orElseThrow());
         assertThat(read(ofUsers, second)).isPresent();
         await(users.removeKey(anna.id(), "ANNA"));
         await(users.addKey(anna.id(), key));

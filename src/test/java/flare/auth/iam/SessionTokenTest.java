@@ -190,7 +190,7 @@ class SessionTokenTest {
         await(users.enable(ANNA, false));
         old.forEach(issued -> assertInvalid(issued, "anna is disabled"));
         assertThat(catchThrowable(this::issueForUser)).hasMessageContaining("anna is disabled");
-        await(users.remove(ANNA));
+        await(users.remove(ANNA, Optional.empty()));
         old.forEach(issued -> assertInvalid(issued, "was removed"));
         createUser();
         old.forEach(issued -> assertInvalid(issued, "Wrong signature"));

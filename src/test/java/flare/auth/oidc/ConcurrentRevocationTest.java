@@ -161,7 +161,7 @@ class ConcurrentRevocationTest extends ProviderFixture {
     @Test
     void aRemovedPersonWithAnEarlierTokenWritesNothing() {
         Providers.Verified token = newToken();
-        await(users.remove(user.id()));
+        await(users.remove(user.id(), Optional.empty()));
         long index = metadata.status().appliedIndex();
 
         assertFails(new ExternalUsers(users).logInWithToken(token), DENIED, "was removed");
@@ -173,7 +173,7 @@ class ConcurrentRevocationTest extends ProviderFixture {
         String name = user.name().value().replace("@corp", "");
         CompletionStage<UserInfo> login =
                 startDelayedLogin(newToken(Map.of("sub", "another", "preferred_username", name, "groups", "dev")));
-        await(users.remove(user.id()));
+        await(users.remove(user.id(), Optional.empty()));
         loginCommit.complete(null);
 
         assertThat(await(login).name().value()).startsWith(name + "-");
@@ -183,7 +183,7 @@ class ConcurrentRevocationTest extends ProviderFixture {
     void aFirstLoginDoesNotGetTheNameOfAUserWhoIsCreatedAndRemovedMeanwhile() {
         CompletionStage<UserInfo> delayed = startDelayedLogin(tokenOfBob("second"));
         UserInfo removed = logIn(tokenOfBob("third"));
-        await(users.remove(removed.id()));
+        await(users.remove(removed.id(), Optional.empty()));
         loginCommit.complete(null);
 
         assertThat(await(delayed).name()).isNotEqualTo(removed.name());
@@ -250,7 +250,7 @@ class ConcurrentRevocationTest extends ProviderFixture {
 
     @Test
     void aLocalUserThatIsCreatedAgainWithItsIdAcceptsEarlierTokens() {
-        await(users.remove(createLocalUser("job@acme")));
+        await(users.remove(createLocalUser("job@acme"), Optional.empty()));
         Optional<UserInfo> again = await(users.find(createLocalUser("job@acme")));
 
         assertThat(await(users.findTokenCutoffs("corp", "workload", again)))
@@ -268,7 +268,7 @@ class ConcurrentRevocationTest extends ProviderFixture {
 
     @Test
     void aFirstLoginDoesNotGetTheNameOfARemovedLocalUser() {
-        await(users.remove(createLocalUser("bob@corp")));
+        await(users.remove(createLocalUser("bob@corp"), Optional.empty()));
 
         assertThat(logIn(tokenOfBob("another")).name().value()).startsWith("bob-");
     }
@@ -276,7 +276,7 @@ class ConcurrentRevocationTest extends ProviderFixture {
     @Test
     void aFirstLoginDoesNotGetTheNameOfALocalUserWhoIsCreatedAndRemovedMeanwhile() {
         CompletionStage<UserInfo> login = startDelayedLogin(tokenOfBob("another"));
-        await(users.remove(createLocalUser("bob@corp")));
+        await(users.remove(createLocalUser("bob@corp"), Optional.empty()));
         loginCommit.complete(null);
 
         assertThat(await(login).name().value()).startsWith("bob-");
@@ -288,7 +288,8 @@ class ConcurrentRevocationTest extends ProviderFixture {
             @Override
             public <R> CompletionStage<R> submit(Command<R> command, Duration limit) {
                 return super.submit(command, limit)
-                        .thenCompose(result -> users.remove(user.id()).thenApply(removed -> result));
+                        .thenCompose(result ->
+                                users.remove(user.id(), Optional.empty()).thenApply(removed -> result));
             }
         };
 
@@ -390,7 +391,7 @@ class ConcurrentRevocationTest extends ProviderFixture {
     void aLateLoginKeepsTheUserThatANewerLoginCreated() {
         CompletionStage<UserInfo> login = startDelayedLogin(newTokenWithName());
         other.expireSession();
-        await(users.remove(user.id()));
+        await(users.remove(user.id(), Optional.empty()));
         waitOutClockSkew();
         UserInfo created = logIn(newToken());
         loginCommit.complete(null);
@@ -504,7 +505,7 @@ class ConcurrentRevocationTest extends ProviderFixture {
 
     private CompletionStage<Void> revoke(Revocation revocation) {
         return switch (revocation) {
-            case REMOVAL -> users.remove(user.id());
+            case REMOVAL -> users.remove(user.id(), Optional.empty());
             case WITHDRAWAL -> withdraw();
             case REPLACEMENT -> replaceAdminsWith("readonly");
         };

@@ -98,7 +98,7 @@ class ExternalUsersTest extends ProviderFixture {
         assertFails(people.logInWithToken(withGroups("dev")), DENIED, "'corp'");
         assertFails(assumeJob(newJobToken()), DENIED, "'corp'");
 
-        await(users.remove(anna));
+        await(users.remove(anna, Optional.empty()));
         assertThat(await(people.logIn(withGroups("dev"))).name().value()).endsWith("@acme");
     }
 
@@ -155,7 +155,7 @@ class ExternalUsersTest extends ProviderFixture {
         await(
                 switch (revocation) {
                     case "ended" -> users.endSessions(anna);
-                    case "removed" -> users.remove(anna);
+                    case "removed" -> users.remove(anna, Optional.empty());
                     default -> users.enable(anna, false);
                 });
 
@@ -201,7 +201,7 @@ class ExternalUsersTest extends ProviderFixture {
         Providers.Verified ahead = token(
                 Map.of("groups", "dev", "iat", clock.instant().getEpochSecond() + TOKEN_INTERVAL.toSeconds() + 55));
 
-        await(users.remove(anna));
+        await(users.remove(anna, Optional.empty()));
 
         assertFails(people.logInWithToken(ahead), DENIED, "was removed");
     }
@@ -283,7 +283,7 @@ class ExternalUsersTest extends ProviderFixture {
         CanonicalId id =
                 await(people.logInWithToken(undatedToken(Duration.ofHours(1)))).id();
         Providers.Verified unused = undatedToken(Duration.ofDays(30));
-        await(removes ? users.remove(id) : users.endSessions(id));
+        await(removes ? users.remove(id, Optional.empty()) : users.endSessions(id));
         clock.move(Duration.ofDays(2));
 
         assertFails(people.logInWithToken(unused), DENIED, "token");
@@ -424,7 +424,7 @@ class ExternalUsersTest extends ProviderFixture {
         }
         Providers.Verified older = withGroups("dev");
         UserInfo anna = await(people.logIn(older));
-        await(users.remove(anna.id()));
+        await(users.remove(anna.id(), Optional.empty()));
 
         UserInfo other =
                 await(people.logIn(token(Map.of("sub", "other", "preferred_username", "änna", "groups", "dev"))));
@@ -444,7 +444,7 @@ class ExternalUsersTest extends ProviderFixture {
         await(users.enable(id, false));
         assertFails(people.logIn(withGroups("dev")), DENIED, "anna@corp is disabled");
 
-        await(users.remove(id));
+        await(users.remove(id, Optional.empty()));
         assertThat(await(people.logIn(withGroups("dev"))).name().value()).startsWith("anna-");
     }
 

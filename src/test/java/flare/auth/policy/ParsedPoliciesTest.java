@@ -50,10 +50,9 @@ class ParsedPoliciesTest {
 
     @Test
     void parsesIdenticalJsonOnce() {
-        Policy first = policies.ofUser(json("{'Statement': {" + STATEMENT + "}}"));
-        assertThat(policies.ofUser(json("{'Statement': {" + STATEMENT + "}}"))).isSameAs(first);
-        assertThat(policies.ofUser(json("{'Statement': [{" + STATEMENT + "}]}")))
-                .isNotSameAs(first);
+        Policy first = parseInline(json("{'Statement': {" + STATEMENT + "}}"));
+        assertThat(parseInline(json("{'Statement': {" + STATEMENT + "}}"))).isSameAs(first);
+        assertThat(parseInline(json("{'Statement': [{" + STATEMENT + "}]}"))).isNotSameAs(first);
         Document ofBucket = json("{'Statement': {'Principal': '*', " + STATEMENT + "}}");
         BucketAccess photos = policies.of(bucket("photos", ofBucket));
         assertThat(policies.of(bucket("photos", ofBucket)).policy().orElseThrow())
@@ -65,7 +64,7 @@ class ParsedPoliciesTest {
         Document ofBucket = json("{'Statement': {'Principal': '*', " + STATEMENT + "}}");
         assertThat(policies.of(bucket("photos", ofBucket)).policy()).isPresent();
         assertThatThrownBy(() -> policies.of(bucket("others", ofBucket))).isInstanceOf(FlareException.class);
-        assertThatThrownBy(() -> policies.ofUser(ofBucket)).isInstanceOf(FlareException.class);
+        assertThatThrownBy(() -> parseInline(ofBucket)).isInstanceOf(FlareException.class);
     }
 
     private static SharedPolicy named(int number, String filling) {
@@ -73,10 +72,18 @@ class ParsedPoliciesTest {
         return new SharedPolicy(new PolicyName("p" + number), Optional.empty(), Optional.of(document));
     }
 
+    private Policy parseInline(Document json) {
+        return parse(Map.of(new PolicyName("inline"), json), List.of()).get(0);
+    }
+
     private List<Policy> parse(List<SharedPolicy> shared) {
+        return parse(Map.of(), shared);
+    }
+
+    private List<Policy> parse(Map<PolicyName, Document> inline, List<SharedPolicy> shared) {
         UserProfile profile = new UserProfile(
                 new CanonicalId(Policies.ALICE), new UserName("alice"), Optional.empty(), Optional.empty());
-        UserInfo user = Users.withInlinePolicies(profile, true, Instant.EPOCH, 1, Map.of(), Map.of());
+        UserInfo user = Users.withInlinePolicies(profile, true, Instant.EPOCH, 1, Map.of(), inline);
         return policies.callerOf(new Principal.User(user, shared, Restrictions.NONE)).policies().stream()
                 .map(Caller.SourcedPolicy::policy)
                 .toList();
@@ -113,7 +120,7 @@ class ParsedPoliciesTest {
         String filling = " ".repeat(Policy.MAX_BYTES - 200);
         int fits = (int) (ParsedPolicies.MAX_BYTES / (Policy.MAX_BYTES - 200));
         for (int i = 0; i < 2 * fits; i++) {
-            policies.ofUser(json("{'Id': '" + i + "', 'Statement': {" + STATEMENT + "}" + filling + "}"));
+            parseInline(json("{'Id': '" + i + "', 'Statement': {" + STATEMENT + "}" + filling + "}"));
             assertThat(policies.size()).isBetween(1, fits);
         }
     }

@@ -62,6 +62,11 @@ final class Examples {
         return verifier.verify(verifier.claim(request).orElseThrow(), SECRET, now);
     }
 
+    static SignatureClaim verifiedClaim(WireRequest request, Instant now) {
+        verify(request, now);
+        return verifier().claim(request).orElseThrow();
+    }
+
     static SignatureRejectedException errorOf(ThrowingCallable refused) {
         SignatureRejectedException error = catchThrowableOfType(SignatureRejectedException.class, refused);
         assertThat(error).as("expected exception").isNotNull();

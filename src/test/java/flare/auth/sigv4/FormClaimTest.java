@@ -19,7 +19,7 @@ class FormClaimTest {
 
     private static final String TEXT = "{\"expiration\": \"2013-05-25T00:00:00Z\", \"conditions\": [\"\u00fc\"]}";
     private static final String POLICY = Base64.getEncoder().encodeToString(TEXT.getBytes(StandardCharsets.UTF_8));
-    private static final Map<String, String> FORM = Examples.SIGNER.signPolicy(POLICY, TIME);
+    private static final Map<String, String> FORM = SignedForms.fields(Examples.SIGNER, POLICY, TIME);
     private static final String CREDENTIAL = "AKIAIOSFODNN7EXAMPLE/20130524/us-east-1/s3/aws4_request";
     /**
      * The signature was computed with {@code printf %s "$POLICY" | openssl dgst -sha1 -hmac "$SECRET" -binary |

@@ -9,6 +9,7 @@ import static flare.auth.sigv4.Examples.claimFault;
 import static flare.auth.sigv4.Examples.errorOf;
 import static flare.auth.sigv4.Examples.faultOf;
 import static flare.auth.sigv4.Examples.request;
+import static flare.auth.sigv4.Examples.verifiedClaim;
 import static flare.auth.sigv4.Examples.verifier;
 import static flare.auth.sigv4.Examples.verify;
 import static flare.auth.sigv4.Examples.with;
@@ -32,10 +33,10 @@ class VerifierTest {
 
     @Test
     void identifiesTheSigner() {
-        VerifiedRequest verified = verify(SIGNED, TIME);
-        assertThat(verified.accessKey()).isEqualTo(Examples.ACCESS_KEY);
-        assertThat(verified.location()).isEqualTo(SignatureClaim.Location.HEADER);
-        assertThat(verify(PRESIGNED, TIME).location()).isEqualTo(SignatureClaim.Location.QUERY);
+        SignatureClaim claim = verifiedClaim(SIGNED, TIME);
+        assertThat(claim.accessKey()).isEqualTo(Examples.ACCESS_KEY);
+        assertThat(claim.location()).isEqualTo(SignatureClaim.Location.HEADER);
+        assertThat(verifiedClaim(PRESIGNED, TIME).location()).isEqualTo(SignatureClaim.Location.QUERY);
     }
 
     @Test
@@ -237,7 +238,7 @@ class VerifierTest {
                 "authorization",
                 "AWS4-HMAC-SHA256 Credential=AKIAIOSFODNN7EXAMPLE/20130524/us-east-1/s3/aws4_request,SignedHeaders="
                         + String.join(";", names) + ",Signature=" + signature.text());
-        assertThat(verify(signed, TIME).accessKey()).isEqualTo(Examples.ACCESS_KEY);
+        assertThat(verifiedClaim(signed, TIME).accessKey()).isEqualTo(Examples.ACCESS_KEY);
     }
 
     @Test
@@ -253,7 +254,7 @@ class VerifierTest {
     @Test
     void allowsUnsignedHeadersThatHaveNoEffect() {
         WireRequest passedOn = with(with(SIGNED, "x-forwarded-for", "1.2.3.4"), "x-amzn-trace-id", "Root=1");
-        assertThat(verify(passedOn, TIME).accessKey()).isEqualTo(Examples.ACCESS_KEY);
+        assertThat(verifiedClaim(passedOn, TIME).accessKey()).isEqualTo(Examples.ACCESS_KEY);
     }
 
     @Test

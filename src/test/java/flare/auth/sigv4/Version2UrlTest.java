@@ -52,7 +52,7 @@ class Version2UrlTest {
     @ParameterizedTest
     @FieldSource("SIGNED_BY_BOTO3")
     void acceptsWhatBoto3Signs(WireRequest request) {
-        VerifiedRequest verified = Examples.verify(request, EXPIRES);
+        SignatureClaim verified = Examples.verifiedClaim(request, EXPIRES);
         assertThat(verified.accessKey()).isEqualTo(Examples.ACCESS_KEY);
         assertThat(verified.location()).isEqualTo(SignatureClaim.Location.QUERY);
         assertThat(verified.payload()).isEqualTo(Payload.UNSIGNED);

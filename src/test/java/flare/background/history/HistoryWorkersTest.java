@@ -215,7 +215,7 @@ class HistoryWorkersTest {
         ObjectAttributes stamped = ObjectAttributes.ofDeleteMarker(Optional.of("stamp"));
         long point = stored.execute(Commands.putObject(bucket, key, 1, "e", stamped, content, WriteCondition.NONE))
                 .version();
-        stored.execute(new Command.DeleteObject(bucket, key, WriteCondition.NONE));
+        stored.execute(Commands.deleteObject(bucket, key, WriteCondition.NONE));
         var restores = new RestoreAdministration(
                 new MetadataReader(stored, KEEP), InstantSource.system(), readability(), false);
         var request = new HistoryRequest(
@@ -298,7 +298,7 @@ class HistoryWorkersTest {
                     .version();
         }
         for (int i = 1; i <= count; i++) {
-            stored.execute(new Command.DeleteObject(bucket, ObjectKey.of("key" + i), WriteCondition.NONE));
+            stored.execute(Commands.deleteObject(bucket, ObjectKey.of("key" + i), WriteCondition.NONE));
         }
         stored.execute(new HistoryCommand.StartRestore(bucket, point, KeySelection.ALL, false, EncryptionRules.BUCKET));
     }

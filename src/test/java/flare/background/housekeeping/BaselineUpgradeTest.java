@@ -55,7 +55,7 @@ class BaselineUpgradeTest {
         @Override
         public RaftStatus status() {
             long index = stored.status().appliedIndex();
-            return new RaftStatus("api-1", Optional.of("api-1"), 1, OptionalLong.of(1), index, index, true, voters);
+            return new RaftStatus("api-1", Optional.of("api-1"), 1, OptionalLong.of(1), index, index, true, voters, -1);
         }
     };
 

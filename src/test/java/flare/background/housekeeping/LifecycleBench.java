@@ -15,9 +15,8 @@ import flare.model.ObjectKey;
 import flare.model.WriteCondition;
 import flare.model.lifecycle.LifecycleDays;
 import flare.model.lifecycle.LifecycleRule;
-import flare.model.lifecycle.LifecycleRule.Expiration;
-import flare.model.lifecycle.LifecycleRule.Filter;
 import flare.model.lifecycle.LifecycleRules;
+import flare.model.lifecycle.Lifecycles;
 import flare.telemetry.audit.AuditLog;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.nio.file.Files;
@@ -42,11 +41,11 @@ public final class LifecycleBench {
 
     private final StoredMetadata metadata;
     private final List<BucketId> buckets = new ArrayList<>();
-    private final LifecycleRules rules = new LifecycleRules(List.of(new LifecycleRule(
+    private final LifecycleRules rules = Lifecycles.of(List.of(new LifecycleRule(
             "old",
             true,
-            Filter.prefix(""),
-            Optional.of(Expiration.afterDays(DAYS + 1)),
+            Lifecycles.prefix(""),
+            Optional.of(Lifecycles.afterDays(DAYS + 1)),
             Optional.empty(),
             Optional.empty(),
             false)));

@@ -8,6 +8,7 @@ import flare.background.worker.BlockingMetadata;
 import flare.background.worker.Worker.Step;
 import flare.config.LifecycleSettings;
 import flare.metadata.Command;
+import flare.metadata.Commands;
 import flare.metadata.Query;
 import flare.metadata.WorkerCursor;
 import flare.metadata.fsck.Fsck;
@@ -37,6 +38,7 @@ import flare.model.lifecycle.LifecycleRule.Form;
 import flare.model.lifecycle.LifecycleRule.Noncurrent;
 import flare.model.lifecycle.LifecycleRules;
 import flare.model.lifecycle.LifecycleRules.Due;
+import flare.model.lifecycle.Lifecycles;
 import flare.model.replica.Replica;
 import flare.telemetry.audit.AuditLog;
 import flare.testing.Rounds;
@@ -128,7 +130,7 @@ class LifecycleWorkerTest {
     }
 
     private void delete(ObjectKey key) {
-        metadata.execute(new Command.DeleteObject(bucket, key, WriteCondition.NONE));
+        metadata.execute(Commands.deleteObject(bucket, key, WriteCondition.NONE));
     }
 
     private void versioned() {
@@ -142,16 +144,16 @@ class LifecycleWorkerTest {
     }
 
     private void rules(LifecycleRule... rules) {
-        metadata.execute(new Command.SetLifecycle(bucket, Optional.of(new LifecycleRules(List.of(rules)))));
+        metadata.execute(new Command.SetLifecycle(bucket, Optional.of(Lifecycles.of(List.of(rules)))));
     }
 
     private static LifecycleRule expire(Filter filter, int days) {
-        return rule(filter, Optional.of(Expiration.afterDays(days)), Optional.empty(), Optional.empty());
+        return rule(filter, Optional.of(Lifecycles.afterDays(days)), Optional.empty(), Optional.empty());
     }
 
     private static LifecycleRule noncurrent(Integer days, @Nullable Integer kept) {
         return rule(
-                Filter.prefix(""),
+                Lifecycles.prefix(""),
                 Optional.of(new Expiration(Optional.empty(), Optional.empty(), true)),
                 Optional.of(new Noncurrent(Optional.ofNullable(days), Optional.ofNullable(kept))),
                 Optional.empty());
@@ -171,7 +173,7 @@ class LifecycleWorkerTest {
             put(ObjectKey.of("logs/" + i));
         }
         put(ObjectKey.of("kept"));
-        rules(expire(Filter.prefix("logs/"), 2));
+        rules(expire(Lifecycles.prefix("logs/"), 2));
         pass(2);
         assertThat(versions()).hasSize(11);
         put(ObjectKey.of("logs/new"));
@@ -188,7 +190,7 @@ class LifecycleWorkerTest {
     void expiresReplicasWithOldTimes() {
         versioned();
         metadata.execute(new Command.SetDocument(bucket, DocumentKind.IMPORT, Optional.of(new Document(new byte[1]))));
-        rules(expire(Filter.prefix("logs/"), 30));
+        rules(expire(Lifecycles.prefix("logs/"), 30));
         pass(1);
         putReplica(KEY, 100);
         putReplica(ObjectKey.of("logs/young"), 20);
@@ -205,7 +207,7 @@ class LifecycleWorkerTest {
 
     @Test
     void expiresAnOldObjectThatIsRenamedIntoARulesPrefix() {
-        rules(expire(Filter.prefix("trash/"), 30));
+        rules(expire(Lifecycles.prefix("trash/"), 30));
         put(KEY);
         pass(40);
         Command.CopySource source = new Command.CopySource(
@@ -281,7 +283,7 @@ class LifecycleWorkerTest {
     @Test
     void expiresAReplicaWithoutHidingANewerOneThatIsInTransit() {
         versioned();
-        rules(expire(Filter.prefix(""), 30));
+        rules(expire(Lifecycles.prefix(""), 30));
         for (Replica sent : List.of(replica(40), replica(2))) {
             putReplica(
                     KEY,
@@ -319,7 +321,7 @@ class LifecycleWorkerTest {
     /** The cost of a pass depends on the number of expired versions, not on the total. */
     @Test
     void readsOnlyExpiredVersions() {
-        rules(expire(Filter.prefix(""), 5));
+        rules(expire(Lifecycles.prefix(""), 5));
         for (int day = 0; day < 8; day++) {
             for (int i = 0; i < 4; i++) {
                 put(ObjectKey.of("d" + day + "-" + i));
@@ -340,8 +342,8 @@ class LifecycleWorkerTest {
                 new LifecycleRule(
                         "a",
                         true,
-                        Filter.prefix(""),
-                        Optional.of(Expiration.afterDays(1)),
+                        Lifecycles.prefix(""),
+                        Optional.of(Lifecycles.afterDays(1)),
                         Optional.empty(),
                         Optional.empty(),
                         false),
@@ -408,7 +410,7 @@ class LifecycleWorkerTest {
                 Form.SINGLE, Optional.empty(), Map.of("temporary", "yes"), Optional.empty(), Optional.empty());
         List<Runnable> changes = List.of(
                 () -> put(KEY),
-                () -> rules(expire(Filter.prefix("else"), 1)),
+                () -> rules(expire(Lifecycles.prefix("else"), 1)),
                 () -> metadata.execute(new Command.SetLifecycle(bucket, Optional.empty())),
                 () -> metadata.execute(
                         new Command.AmendVersion(bucket, KEY, NEWEST, Optional.of(Map.of()), Optional.empty())));
@@ -436,7 +438,7 @@ class LifecycleWorkerTest {
     @Test
     void expiresNothingUntilMidnightHasCertainlyPassed() {
         put(KEY);
-        rules(expire(Filter.prefix(""), 1));
+        rules(expire(Lifecycles.prefix(""), 1));
         pass(0);
         metadata.clockUncertainty = Duration.ofDays(30);
         metadata.now = metadata.now.plus(Duration.ofDays(20));
@@ -465,7 +467,7 @@ class LifecycleWorkerTest {
 
     @Test
     void rulesContinueAfterTheTimeIsResetAndFutureObjectsKeepTheirDate() {
-        rules(expire(Filter.prefix(""), 2));
+        rules(expire(Lifecycles.prefix(""), 2));
         ObjectKey future = ObjectKey.of("future");
         withClockAhead(Duration.ofDays(400), () -> {
             put(future);
@@ -485,7 +487,7 @@ class LifecycleWorkerTest {
 
     @Test
     void aPassThatBeganBeforeAResetDeletesNothingEarlyAndDoesNotHang() {
-        rules(rule(Filter.prefix(""), Optional.of(Expiration.afterDays(2)), Optional.empty(), Optional.of(2)));
+        rules(rule(Lifecycles.prefix(""), Optional.of(Lifecycles.afterDays(2)), Optional.empty(), Optional.of(2)));
         for (boolean withObject : List.of(false, true)) {
             pass(0);
             if (withObject) {
@@ -508,7 +510,7 @@ class LifecycleWorkerTest {
     @ValueSource(booleans = {false, true})
     void oldAndNewObjectsExpireOnRunningTimeAfterAJump(boolean isCorrected) throws Exception {
         metadata.finishUpgrade();
-        rules(expire(Filter.prefix(""), 10));
+        rules(expire(Lifecycles.prefix(""), 10));
         put(ObjectKey.of("old"));
         pass(4);
 
@@ -530,7 +532,7 @@ class LifecycleWorkerTest {
     @Test
     void confirmedDowntimeCounts() throws Exception {
         metadata.finishUpgrade();
-        rules(expire(Filter.prefix(""), 10));
+        rules(expire(Lifecycles.prefix(""), 10));
         put(KEY);
         metadata.jump(Duration.ofDays(30));
         pass(1);
@@ -545,7 +547,7 @@ class LifecycleWorkerTest {
     @Test
     void anObjectThatASlowClockDatedTooEarlyGetsItsFullPeriod() throws Exception {
         metadata.finishUpgrade();
-        rules(expire(Filter.prefix(""), 10));
+        rules(expire(Lifecycles.prefix(""), 10));
         metadata.jump(Duration.ofDays(-3650));
         put(KEY);
 
@@ -562,7 +564,7 @@ class LifecycleWorkerTest {
         metadata.finishUpgrade();
         Instant date = LifecycleDays.REAL.after(metadata.now, 100);
         LifecycleRule rule = rule(
-                Filter.prefix(""),
+                Lifecycles.prefix(""),
                 Optional.of(new Expiration(Optional.empty(), Optional.of(date), false)),
                 Optional.empty(),
                 Optional.empty());
@@ -637,7 +639,7 @@ class LifecycleWorkerTest {
         for (int i = 0; i < 10; i++) {
             put(ObjectKey.of("k" + i));
         }
-        rules(expire(Filter.prefix(""), 5));
+        rules(expire(Lifecycles.prefix(""), 5));
         pass(1);
         metadata.execute(new Command.SetLifecycle(bucket, Optional.empty()));
         pass(1);
@@ -645,7 +647,7 @@ class LifecycleWorkerTest {
                         .query(new Query.ListLifecycleBuckets(Optional.empty(), 10))
                         .buckets())
                 .isEmpty();
-        rules(expire(Filter.prefix(""), 5));
+        rules(expire(Lifecycles.prefix(""), 5));
         pass(4);
         assertThat(versions()).isEmpty();
     }
@@ -656,7 +658,7 @@ class LifecycleWorkerTest {
                 metadata, new LifecycleSettings(Duration.ofDays(1), 1_000), new SimpleMeterRegistry(), AuditLog.OFF);
         put(KEY);
         assertThat(ask.await(lifecycle.report()).buckets()).isZero();
-        rules(expire(Filter.prefix(""), 1));
+        rules(expire(Lifecycles.prefix(""), 1));
         LifecycleReport begun = ask.await(lifecycle.report());
         assertThat(begun.state()).isEqualTo(LifecycleReport.State.EXPIRING);
         assertThat(begun.waiting()).containsExactly("expiring");
@@ -677,9 +679,21 @@ class LifecycleWorkerTest {
     void anUploadRuleOverridesTheSettingInBothDirections() {
         rules(
                 new LifecycleRule(
-                        "short", true, Filter.prefix("s"), Optional.empty(), Optional.empty(), Optional.of(1), false),
+                        "short",
+                        true,
+                        Lifecycles.prefix("s"),
+                        Optional.empty(),
+                        Optional.empty(),
+                        Optional.of(1),
+                        false),
                 new LifecycleRule(
-                        "long", true, Filter.prefix("l"), Optional.empty(), Optional.empty(), Optional.of(30), false));
+                        "long",
+                        true,
+                        Lifecycles.prefix("l"),
+                        Optional.empty(),
+                        Optional.empty(),
+                        Optional.of(30),
+                        false));
         UploadId quick = upload("s");
         UploadId slow = upload("l");
         UploadId other = upload("other");
@@ -731,7 +745,7 @@ class LifecycleWorkerTest {
                     .orElseThrow()
                     .lock()
                     .isPresent();
-            LifecycleRules rules = new LifecycleRules(List.of());
+            LifecycleRules rules = Lifecycles.of(List.of());
             for (int day = 0; day < 25; day++) {
                 for (int i = random.nextInt(12); i > 0; i--) {
                     metadata.now = metadata.now.plus(Duration.ofMinutes(random.nextInt(100)));
@@ -839,7 +853,7 @@ class LifecycleWorkerTest {
                 case 0, 1 -> delete(key);
                 case 2 ->
                     one.ifPresent(info -> metadata.execute(new Command.DeleteObject(
-                            bucket, info.key(), Optional.of(info.versionId()), WriteCondition.NONE)));
+                            bucket, info.key(), Optional.of(info.versionId()), WriteCondition.NONE, false)));
                 case 3 ->
                     one.ifPresent(info -> metadata.execute(new Command.AmendVersion(
                             bucket,
@@ -871,7 +885,7 @@ class LifecycleWorkerTest {
         List<LifecycleRule> rules = new ArrayList<>();
         for (int i = 0; i <= random.nextInt(3); i++) {
             Filter filter = random.nextBoolean()
-                    ? Filter.prefix(random.nextBoolean() ? "" : "k" + random.nextInt(4))
+                    ? Lifecycles.prefix(random.nextBoolean() ? "" : "k" + random.nextInt(4))
                     : new Filter(
                             Form.SINGLE,
                             Optional.empty(),
@@ -881,7 +895,7 @@ class LifecycleWorkerTest {
             Optional<Expiration> expiration = switch (random.nextInt(4)) {
                 case 0 -> Optional.empty();
                 case 1 -> Optional.of(new Expiration(Optional.empty(), Optional.empty(), true));
-                default -> Optional.of(Expiration.afterDays(1 + random.nextInt(5)));
+                default -> Optional.of(Lifecycles.afterDays(1 + random.nextInt(5)));
             };
             rules.add(new LifecycleRule(
                     "r" + i,
@@ -894,6 +908,6 @@ class LifecycleWorkerTest {
                     Optional.empty(),
                     false));
         }
-        return new LifecycleRules(rules);
+        return Lifecycles.of(rules);
     }
 }

@@ -26,8 +26,7 @@ import flare.model.WriteCondition;
 import flare.model.lifecycle.LifecycleDays;
 import flare.model.lifecycle.LifecycleRule;
 import flare.model.lifecycle.LifecycleRule.Expiration;
-import flare.model.lifecycle.LifecycleRule.Filter;
-import flare.model.lifecycle.LifecycleRules;
+import flare.model.lifecycle.Lifecycles;
 import flare.telemetry.audit.AuditLog;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.IOException;
@@ -71,7 +70,7 @@ class RunningTimeTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void aJumpDuringAnUpgradeExpiresNoObject(boolean isFinishedLater) throws IOException {
-        setRule(Expiration.afterDays(10));
+        setRule(Lifecycles.afterDays(10));
         put(logs);
         metadata.jump(YEAR);
         assertThat(objectsAfter(4)).isOne();
@@ -97,7 +96,7 @@ class RunningTimeTest {
     @Test
     void expiryContinuesWhileTheClockIsBehind() throws IOException {
         finishUpgrade();
-        setRule(Expiration.afterDays(10));
+        setRule(Lifecycles.afterDays(10));
         metadata.execute(new ChangeCommand.SetFeed(logs, Optional.of(Duration.ofDays(10))));
         put(logs);
         VersionId locked = retain(put(vault), 10);
@@ -195,8 +194,14 @@ class RunningTimeTest {
 
     private void setRule(Expiration expiration) {
         var rule = new LifecycleRule(
-                "rule", true, Filter.prefix(""), Optional.of(expiration), Optional.empty(), Optional.empty(), false);
-        metadata.execute(new Command.SetLifecycle(logs, Optional.of(new LifecycleRules(List.of(rule)))));
+                "rule",
+                true,
+                Lifecycles.prefix(""),
+                Optional.of(expiration),
+                Optional.empty(),
+                Optional.empty(),
+                false);
+        metadata.execute(new Command.SetLifecycle(logs, Optional.of(Lifecycles.of(List.of(rule)))));
     }
 
     private VersionId put(BucketId bucket) {
@@ -215,7 +220,7 @@ class RunningTimeTest {
     /** Deletes the version if it is not locked. */
     private boolean isLocked(VersionId version) {
         try {
-            metadata.execute(new Command.DeleteObject(vault, KEY, Optional.of(version), WriteCondition.NONE));
+            metadata.execute(new Command.DeleteObject(vault, KEY, Optional.of(version), WriteCondition.NONE, false));
             return false;
         } catch (FlareException e) {
             assertThat(e).hasMessageContaining("protected by Object Lock");

@@ -160,7 +160,11 @@ class TrimWorkerTest {
     private BucketId subscribe(String name) {
         BucketId bucket = metadata.execute(new Command.CreateBucket(new BucketName(name)));
         metadata.execute(new ChangeCommand.SetRules(
-                bucket, Purpose.NOTIFICATION, new Document(new byte[0]), List.of(Destination.notification(HOOK))));
+                bucket,
+                Purpose.NOTIFICATION,
+                new Document(new byte[0]),
+                List.of(Destination.notification(HOOK)),
+                Optional.empty()));
         return bucket;
     }
 
@@ -195,7 +199,9 @@ class TrimWorkerTest {
                             Optional.empty(),
                             List.of(),
                             List.of(),
-                            "")),
+                            "",
+                            "",
+                            false)),
                     StoredMetadata.TERM));
         }
         return delivered;

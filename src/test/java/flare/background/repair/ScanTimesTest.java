@@ -97,7 +97,7 @@ class ScanTimesTest {
             this.files = files;
             Path disk = root.resolve("disk-" + files);
             state = RocksState.open(root.resolve("state-" + files), new StoreMemory(64 << 20, 64 << 20));
-            store = FileChunkStore.open(disk, Optional.empty(), settings.data(), Clock.systemUTC());
+            store = FileChunkStore.open(disk, Optional.empty(), Optional.empty(), settings.data(), Clock.systemUTC());
             node = new LocalDataNode(
                     store,
                     request -> {

@@ -176,8 +176,8 @@ final class SimulatedApis {
         api.readers.add(pinned);
         interleaver.interleave();
         try {
-            Query.OpenedObject opened =
-                    world.blockingMetadata.read(new Query.OpenObject(World.BUCKET, ObjectKey.of(key()), api.session));
+            Query.OpenedObject opened = world.blockingMetadata.read(new Query.OpenObject(
+                    World.BUCKET, ObjectKey.of(key()), Optional.empty(), Optional.empty(), api.session));
             if (opened.content() instanceof StoredContent.Extents slices) {
                 pinned.chunks.addAll(slices.firstChunks());
             }

@@ -32,7 +32,7 @@ import flare.model.layout.Coding;
 import flare.model.layout.CodingPolicy;
 import flare.model.layout.FailureDomain;
 import flare.placement.ActorPlacement;
-import flare.placement.Candidate;
+import flare.placement.Candidates;
 import flare.placement.ExcludedNodes;
 import flare.placement.Placement;
 import flare.placement.PlacementActor;
@@ -241,7 +241,7 @@ final class SizedCluster {
 
     private void updateCandidates() {
         placementActor.tell(new PlacementActor.CandidatesChanged(nodes().stream()
-                .map(node -> new Candidate(node.id(), node.zone(), node.weight(), node.state() == NodeState.ACTIVE))
+                .map(node -> Candidates.of(node.id(), node.zone(), node.weight(), node.state() == NodeState.ACTIVE))
                 .toList()));
     }
 

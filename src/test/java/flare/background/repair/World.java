@@ -144,6 +144,11 @@ public final class World {
     public DataNodes dataNodes() {
         return new DataNodes() {
             @Override
+            public boolean isMember(NodeId node) {
+                return find(node).isPresent();
+            }
+
+            @Override
             public Optional<DataNode> find(NodeId node) {
                 if (realNodes.containsKey(node)) {
                     return Optional.of(realNodes.get(node));
@@ -348,7 +353,7 @@ public final class World {
     }
 
     public void delete(String key) {
-        blockingMetadata.submit(new Command.DeleteObject(BUCKET, ObjectKey.of(key), WriteCondition.NONE));
+        blockingMetadata.submit(Commands.deleteObject(BUCKET, ObjectKey.of(key), WriteCondition.NONE));
     }
 
     public List<ChunkRecord> records() {

@@ -177,7 +177,7 @@ class CoordinatorTest {
 
     private void coordinate(Supplier<Step> step) {
         kit.spawn(Coordinator.create(
-                () -> new RaftStatus("a", Optional.empty(), 1, leading, 1, 1, true, Set.of("a")),
+                () -> new RaftStatus("a", Optional.empty(), 1, leading, 1, 1, true, Set.of("a"), -1),
                 changes,
                 new Coordinator.Workers(
                         List::of,

@@ -9,6 +9,7 @@ import flare.model.NodeId;
 import flare.model.NodeInfo;
 import flare.model.NodeState;
 import flare.placement.Candidate;
+import flare.placement.Candidates;
 import flare.placement.PlacementActor;
 import java.net.URI;
 import java.time.Duration;
@@ -361,7 +362,7 @@ class NodeMapActorTest {
     }
 
     private static Candidate candidate(NodeInfo node, boolean usable) {
-        return new Candidate(node.id(), node.zone(), node.weight(), usable);
+        return Candidates.of(node.id(), node.zone(), node.weight(), usable);
     }
 
     private static NodeInfo node(int id, long incarnation) {

@@ -124,7 +124,11 @@ class ChunkRestoresTest {
         AtomicReference<Instant> now = new AtomicReference<>(Instant.now());
         InstantSource time = now::get;
         try (FileChunkStore real = FileChunkStore.open(
-                directory, Optional.empty(), StoreFixture.settings(""), time.withZone(ZoneOffset.UTC))) {
+                directory,
+                Optional.empty(),
+                Optional.empty(),
+                StoreFixture.settings(""),
+                time.withZone(ZoneOffset.UTC))) {
             real.adoptCluster(StoreFixture.CLUSTER);
             fixture.put(real, CHUNK, new byte[300_000]);
             await(real.delete(CHUNK, 1));

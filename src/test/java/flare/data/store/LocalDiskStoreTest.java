@@ -261,7 +261,12 @@ class LocalDiskStoreTest {
         @SuppressWarnings("SystemOut")
         public static void main(String[] args) {
             try {
-                FileChunkStore.open(Path.of(args[0]), Optional.empty(), StoreFixture.settings(""), Clock.systemUTC());
+                FileChunkStore.open(
+                        Path.of(args[0]),
+                        Optional.empty(),
+                        Optional.empty(),
+                        StoreFixture.settings(""),
+                        Clock.systemUTC());
                 System.out.println("opened");
             } catch (DataNodeException e) {
                 System.out.println(e.getMessage());
@@ -273,8 +278,8 @@ class LocalDiskStoreTest {
     void rejectsADirectoryOfAnotherClusterAtStart() {
         store.close();
         UUID other = UUID.randomUUID();
-        assertThatThrownBy(() ->
-                        FileChunkStore.open(root, Optional.of(other), StoreFixture.settings(""), Clock.systemUTC()))
+        assertThatThrownBy(() -> FileChunkStore.open(
+                        root, Optional.empty(), Optional.of(other), StoreFixture.settings(""), Clock.systemUTC()))
                 .isInstanceOf(DataNodeException.class)
                 .hasMessageContaining("belongs to cluster " + StoreFixture.CLUSTER + ", not to " + other);
     }

@@ -36,8 +36,8 @@ class ReadOnlyStoreTest {
         try (StoreFixture fixture = new StoreFixture()) {
             // The first run's chunks are in the stored index. Those of the second run lie between them.
             for (int run = 0; run < 2; run++) {
-                try (FileChunkStore store =
-                        FileChunkStore.open(original, Optional.empty(), StoreFixture.settings(""), Clock.systemUTC())) {
+                try (FileChunkStore store = FileChunkStore.open(
+                        original, Optional.empty(), Optional.empty(), StoreFixture.settings(""), Clock.systemUTC())) {
                     store.adoptCluster(StoreFixture.CLUSTER);
                     store.openPacks();
                     for (int number = run; number < 12; number += 2) {

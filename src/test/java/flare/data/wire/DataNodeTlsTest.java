@@ -29,7 +29,11 @@ class DataNodeTlsTest {
     private final List<DataNodeClients> opened = new ArrayList<>();
     private final HttpServer server = NodePort.get(
             new DataNodeServer(port.system, port.fake, NodePort.SECRET, cluster -> {}, port.settings, Clock.systemUTC())
-                    .bind("127.0.0.1", 0, Optional.of(TlsFiles.node("nodes-ca.crt", "node.crt", "node.key"))));
+                    .bind(
+                            "127.0.0.1",
+                            0,
+                            Optional.of(TlsFiles.node("nodes-ca.crt", "node.crt", "node.key")),
+                            new StopNotice("stopping", Duration.ofSeconds(1), System::nanoTime)));
 
     @AfterEach
     void stop() {

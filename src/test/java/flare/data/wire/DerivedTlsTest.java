@@ -43,7 +43,11 @@ class DerivedTlsTest {
     private final NodeCertificate own = NodeCertificate.derived(() -> secret.authoritySeeds(), Clock.systemUTC());
     private final HttpServer server = NodePort.get(
             new DataNodeServer(port.system, port.fake, NodePort.SECRET, cluster -> {}, port.settings, Clock.systemUTC())
-                    .bind("127.0.0.1", 0, Optional.of(own)));
+                    .bind(
+                            "127.0.0.1",
+                            0,
+                            Optional.of(own),
+                            new StopNotice("stopping", Duration.ofSeconds(1), System::nanoTime)));
     private final NodeCertificate callers = certificate(ClusterSecret.of(SECRET));
     private final DataNodeClients clients = new DataNodeClients(
             port.system, port.credentials(NodePort.SECRET, NodePort.CLUSTER), port.settings, Optional.of(callers));

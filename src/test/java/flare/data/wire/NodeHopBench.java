@@ -11,6 +11,7 @@ import flare.model.ChunkId;
 import java.lang.management.ManagementFactory;
 import java.net.URI;
 import java.time.Clock;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -73,7 +74,11 @@ public final class NodeHopBench {
         Sinkhole sinkhole = new Sinkhole();
         HttpServer server = NodePort.get(new DataNodeServer(
                         port.system, sinkhole, NodePort.SECRET, cluster -> {}, port.settings, Clock.systemUTC())
-                .bind("127.0.0.1", 0, Optional.empty()));
+                .bind(
+                        "127.0.0.1",
+                        0,
+                        Optional.empty(),
+                        new StopNotice("stopping", Duration.ofSeconds(1), System::nanoTime)));
         URI url = URI.create("http://127.0.0.1:" + server.port());
         DataNode node = port.clients.at(sinkhole.uuid(), url);
         List<Case> cases = List.of(

@@ -55,7 +55,11 @@ final class NodePort implements AutoCloseable {
 
     private HttpServer bind(int port, Clock clock) {
         return get(new DataNodeServer(system, fake, SECRET, this::adopt, settings, clock)
-                .bind("127.0.0.1", port, Optional.empty()));
+                .bind(
+                        "127.0.0.1",
+                        port,
+                        Optional.empty(),
+                        new StopNotice("stopping", Duration.ofSeconds(1), System::nanoTime)));
     }
 
     /** Restarts the server with the given clock for token expiry. */

@@ -64,7 +64,11 @@ class SecretRotationTest {
             secret = new ClusterSecretFile(file);
             server = NodePort.get(new DataNodeServer(
                             port.system, node, secret.secret(), cluster -> {}, port.settings, Clock.systemUTC())
-                    .bind("127.0.0.1", 0, Optional.empty()));
+                    .bind(
+                            "127.0.0.1",
+                            0,
+                            Optional.empty(),
+                            new StopNotice("stopping", Duration.ofSeconds(1), System::nanoTime)));
             clients = new DataNodeClients(
                     port.system, port.credentials(secret.secret(), NodePort.CLUSTER), port.settings, Optional.empty());
         }

@@ -33,7 +33,7 @@ class ChangeCausesTest {
         InMemoryMetadata metadata = new InMemoryMetadata();
         BucketId bucket = new BucketId(1);
         Cause cause = new Cause("ann", "::1", "id", "DeleteObject", "x".repeat(5000));
-        Command<Deletion> delete = new Command.DeleteObject(bucket, ObjectKey.of("key"), WriteCondition.NONE);
+        Command<Deletion> delete = Commands.deleteObject(bucket, ObjectKey.of("key"), WriteCondition.NONE);
         assertThat(metadata.withCause(Optional.of(cause), delete)).isSameAs(delete);
 
         metadata.submit(new ChangeCommand.WatchBucket(bucket))

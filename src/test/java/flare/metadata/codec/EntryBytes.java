@@ -4,6 +4,7 @@ import flare.metadata.Command;
 import flare.metadata.wire.Operation;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
 import java.util.List;
 
 /** Encodes log entries in the same way as a proposing process. */
@@ -12,8 +13,8 @@ public final class EntryBytes {
     private EntryBytes() {}
 
     static byte[] of(EntryCodec.Entry entry) {
-        byte[] proposed = of(entry.stampMillis(), entry.commands());
-        return entry.time().equals(LogTime.of(entry.stampMillis()))
+        byte[] proposed = of(entry.time().stampMillis(), entry.commands());
+        return entry.time().equals(LogTime.of(entry.time().stampMillis()))
                 ? proposed
                 : EntryCodec.stamp(proposed, entry.time());
     }
@@ -34,5 +35,9 @@ public final class EntryBytes {
                 commands.stream()
                         .map(envelope -> new EncodedEnvelope(envelope, CommandBytes.of(envelope.command())))
                         .toList());
+    }
+
+    static EntryCodec.Entry decode(byte[] encoded) throws IOException {
+        return EntryCodec.decode(ByteBuffer.wrap(encoded));
     }
 }

@@ -55,14 +55,14 @@ final class EntryCodecTest {
         byte level = EntryBytes.of(golden.entry())[1];
         assertThat(Math.max(level, FeatureLevel.BASELINE)).isEqualTo(Math.max(released[1], FeatureLevel.BASELINE));
         expected[1] = level;
-        assertThat(EntryBytes.of(EntryCodec.decode(released))).isEqualTo(expected);
+        assertThat(EntryBytes.of(EntryBytes.decode(released))).isEqualTo(expected);
         assertThat(EntryBytes.of(golden.entry())).isEqualTo(expected);
     }
 
     @ParameterizedTest
     @EnumSource
     void goldenEntryProducesTheGoldenRows(Golden golden) throws Exception {
-        List<String> rows = golden.rows(directory.resolve("state"), EntryCodec.decode(golden.released()));
+        List<String> rows = golden.rows(directory.resolve("state"), EntryBytes.decode(golden.released()));
         assertThat(Golden.withoutMessages(rows)).isEqualTo(Golden.withoutMessages(golden.releasedRows()));
     }
 
@@ -126,14 +126,16 @@ final class EntryCodecTest {
 
     @Test
     void timestampIsSetWithoutDecoding() throws Exception {
-        byte[] unstamped =
-                EntryBytes.of(new EntryCodec.Entry(0, GoldenEntry.entry().commands()));
+        byte[] unstamped = EntryBytes.of(
+                new EntryCodec.Entry(LogTime.of(0), GoldenEntry.entry().commands()));
         assertThat(EntryCodec.stampOf(unstamped)).isZero();
-        EntryCodec.Entry stamped = EntryCodec.decode(EntryCodec.stamp(unstamped, LogTime.of(77)));
-        assertThat(stamped.stampMillis()).isEqualTo(77);
-        byte[] proposed = EntryBytes.of(new EntryCodec.Entry(66, stamped.commands()));
+        EntryCodec.Entry stamped = EntryBytes.decode(EntryCodec.stamp(unstamped, LogTime.of(77)));
+        assertThat(stamped.time().stampMillis()).isEqualTo(77);
+        byte[] proposed = EntryBytes.of(new EntryCodec.Entry(LogTime.of(66), stamped.commands()));
         assertThat(EntryCodec.stampOf(proposed)).isEqualTo(66);
-        assertThat(EntryCodec.decode(EntryCodec.stamp(proposed, LogTime.of(1))).stampMillis())
+        assertThat(EntryBytes.decode(EntryCodec.stamp(proposed, LogTime.of(1)))
+                        .time()
+                        .stampMillis())
                 .isEqualTo(1);
         assertThat(stamped.commands()).hasSameSizeAs(GoldenEntry.entry().commands());
     }
@@ -146,7 +148,7 @@ final class EntryCodecTest {
             byte[] damaged = released.clone();
             damaged[random.nextInt(damaged.length)] ^= (byte) (1 << random.nextInt(8));
             try {
-                EntryCodec.decode(damaged);
+                EntryBytes.decode(damaged);
             } catch (IOException reported) {
                 assertThat(reported.getMessage()).isNotBlank();
             }
@@ -157,12 +159,12 @@ final class EntryCodecTest {
     void errorNamesTheInvalidField() {
         Entry.Builder entry = Entry.newBuilder().setLevel(1);
         entry.addOperationsBuilder().getDeleteBucketBuilder().setBucket(-1);
-        assertThatThrownBy(() -> EntryCodec.decode(entry.build().toByteArray()))
+        assertThatThrownBy(() -> EntryBytes.decode(entry.build().toByteArray()))
                 .isInstanceOf(MalformedEntryException.class)
                 .hasMessageContaining("delete_bucket.bucket");
         Entry.Builder empty = Entry.newBuilder().setLevel(1);
         empty.addOperationsBuilder();
-        assertThatThrownBy(() -> EntryCodec.decode(empty.build().toByteArray()))
+        assertThatThrownBy(() -> EntryBytes.decode(empty.build().toByteArray()))
                 .isInstanceOf(MalformedEntryException.class)
                 .hasMessageContaining("command");
     }
@@ -171,7 +173,7 @@ final class EntryCodecTest {
     void entryWithAHigherFeatureLevelFailsWithAClearMessage() {
         byte[] newer =
                 Entry.newBuilder().setLevel(FeatureLevel.SUPPORTED + 1).build().toByteArray();
-        assertThatThrownBy(() -> EntryCodec.decode(newer))
+        assertThatThrownBy(() -> EntryBytes.decode(newer))
                 .isInstanceOf(IOException.class)
                 .hasMessage(
                         "A log entry has feature level %d, but this version of Flare supports only up to %d. Start a newer"
@@ -191,7 +193,8 @@ final class EntryCodecTest {
     }
 
     private static int levelOf(List<Envelope> commands) throws IOException {
-        return Entry.parseFrom(EntryBytes.of(new EntryCodec.Entry(1, commands))).getLevel();
+        return Entry.parseFrom(EntryBytes.of(new EntryCodec.Entry(LogTime.of(1), commands)))
+                .getLevel();
     }
 
     @Test
@@ -212,7 +215,8 @@ final class EntryCodecTest {
         for (Golden golden :
                 EnumSet.complementOf(EnumSet.of(Golden.HISTORY, Golden.RESTORE_RULES, Golden.KEPT_SETTINGS))) {
             ReplicatedState.Position next = new ReplicatedState.Position(3, ++index);
-            for (Outcome outcome : model.apply(next, 1, golden.entry().commands())) {
+            for (Outcome outcome :
+                    model.apply(next, LogTime.of(1), golden.entry().commands())) {
                 assertThat(OutcomeCodec.decode(OutcomeCodec.encode(outcome))).isEqualTo(outcome);
             }
         }

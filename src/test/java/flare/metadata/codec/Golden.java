@@ -107,7 +107,7 @@ enum Golden {
     List<String> rows(Path directory, EntryCodec.Entry applied) throws IOException {
         try (RocksState state = States.open(directory)) {
             EntryCodec.Entry first = this == FIRST ? applied : FIRST.entry();
-            state.apply(GoldenEntry.POSITION, first.stampMillis(), first.commands());
+            state.apply(GoldenEntry.POSITION, LogTime.of(first.time().stampMillis()), first.commands());
             if (this != FIRST) {
                 state.apply(SECOND, applied.time(), applied.commands());
             }

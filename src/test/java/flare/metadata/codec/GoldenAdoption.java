@@ -24,6 +24,6 @@ final class GoldenAdoption {
         for (int i = 0; i < commands.size(); i++) {
             envelopes.add(new Envelope(1, 500 + i, 500, commands.get(i)));
         }
-        return new EntryCodec.Entry(GoldenEntry.STAMP_MILLIS + 1, envelopes);
+        return new EntryCodec.Entry(LogTime.of(GoldenEntry.STAMP_MILLIS + 1), envelopes);
     }
 }

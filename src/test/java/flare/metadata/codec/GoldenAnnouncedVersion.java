@@ -42,7 +42,7 @@ final class GoldenAnnouncedVersion {
                 new Command.SetVersioning(bucket, true),
                 new ChangeCommand.WithCause<>(cause, put)));
         return new EntryCodec.Entry(
-                GoldenEntry.STAMP_MILLIS + 1,
+                LogTime.of(GoldenEntry.STAMP_MILLIS + 1),
                 commands.stream().map(command -> new Envelope(0, 0, 0, command)).toList());
     }
 }

@@ -6,10 +6,9 @@ import flare.model.BucketInfo.Document;
 import flare.model.BucketInfo.DocumentKind;
 import flare.model.BucketName;
 import flare.model.lifecycle.LifecycleRule;
-import flare.model.lifecycle.LifecycleRule.Expiration;
 import flare.model.lifecycle.LifecycleRule.Filter;
 import flare.model.lifecycle.LifecycleRule.Form;
-import flare.model.lifecycle.LifecycleRules;
+import flare.model.lifecycle.Lifecycles;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -25,7 +24,7 @@ final class GoldenBucketSettings {
 
     static EntryCodec.Entry entry() {
         return new EntryCodec.Entry(
-                GoldenEntry.STAMP_MILLIS + 1,
+                LogTime.of(GoldenEntry.STAMP_MILLIS + 1),
                 List.of(
                         new Envelope(1, 800, 800, new Command.CreateBucket(new BucketName("configured"))),
                         new Envelope(1, 801, 800, lifecycle(true, "b", "a")),
@@ -41,11 +40,11 @@ final class GoldenBucketSettings {
                 "tagged",
                 true,
                 new Filter(Form.AND, Optional.empty(), tags, Optional.empty(), Optional.empty()),
-                Optional.of(Expiration.afterDays(30)),
+                Optional.of(Lifecycles.afterDays(30)),
                 Optional.empty(),
                 Optional.empty(),
                 loneMarkersOff);
-        return new Command.SetLifecycle(BUCKET, Optional.of(new LifecycleRules(List.of(rule))));
+        return new Command.SetLifecycle(BUCKET, Optional.of(Lifecycles.of(List.of(rule))));
     }
 
     static Command.SetDocument encryption(String blockedType) {

@@ -22,15 +22,17 @@ final class GoldenBuckets {
                         "owner",
                         Map.of(
                                 DocumentKind.OWNERSHIP_CONTROLS, document("BucketOwnerPreferred"),
-                                DocumentKind.ACL, document("public-read"))),
-                new Command.CreateBucket(new BucketName("plain"), "owner"),
-                new Command.CreateBucket(new BucketName("gone"), "", Map.of(DocumentKind.ACL, document("private"))),
+                                DocumentKind.ACL, document("public-read")),
+                        false),
+                new Command.CreateBucket(new BucketName("plain"), "owner", Map.of(), false),
+                new Command.CreateBucket(
+                        new BucketName("gone"), "", Map.of(DocumentKind.ACL, document("private")), false),
                 new Command.DeleteBucket(new BucketId(5)));
         List<Envelope> envelopes = new ArrayList<>();
         for (int i = 0; i < commands.size(); i++) {
             envelopes.add(new Envelope(1, 300 + i, 300, commands.get(i)));
         }
-        return new EntryCodec.Entry(GoldenEntry.STAMP_MILLIS + 1, envelopes);
+        return new EntryCodec.Entry(LogTime.of(GoldenEntry.STAMP_MILLIS + 1), envelopes);
     }
 
     private static Document document(String text) {

@@ -61,13 +61,17 @@ final class GoldenChanges {
                         List.of(Destination.notification(HOOK)),
                         Optional.of(new ChangeCommand.Narrowing(1, List.of(HOOK)))),
                 new ChangeCommand.SetRules(
-                        BUCKET, Purpose.REPLICATION, rules, List.of(Destination.replication(SITE, REMOTE, true))),
+                        BUCKET,
+                        Purpose.REPLICATION,
+                        rules,
+                        List.of(Destination.replication(SITE, REMOTE, true)),
+                        Optional.empty()),
                 new ChangeCommand.SetFeed(BUCKET, Optional.of(Duration.ofDays(1))),
                 new ChangeCommand.WatchBucket(BUCKET),
                 put,
                 new ChangeCommand.WithCause<>(new Cause("ann", "192.0.2.1", "REQUEST", "PostObject", "curl"), put),
                 new Command.SetLegalHold(BUCKET, KEY, Optional.empty(), true),
-                new Command.DeleteObject(BUCKET, KEY, WriteCondition.NONE),
+                Commands.deleteObject(BUCKET, KEY, WriteCondition.NONE),
                 new ChangeCommand.AdvanceSubscriptions(List.of(progress()), term),
                 new ChangeCommand.AcknowledgeLoss(hook),
                 new ChangeCommand.TrimChanges(BUCKET, 1, 1, term),
@@ -77,7 +81,7 @@ final class GoldenChanges {
                 new ChangeCommand.RemoveRules(new BucketId(1), Purpose.NOTIFICATION),
                 new ChangeCommand.RemoveTarget(HOOK));
         return new EntryCodec.Entry(
-                GoldenEntry.STAMP_MILLIS + 1,
+                LogTime.of(GoldenEntry.STAMP_MILLIS + 1),
                 commands.stream().map(command -> new Envelope(0, 0, 0, command)).toList());
     }
 
@@ -92,11 +96,11 @@ final class GoldenChanges {
         for (int level = 2; level <= 11; level++) {
             commands.add(new Command.RaiseFeatureLevel(level));
         }
-        commands.add(new Command.DeleteObject(BUCKET, KEY, WriteCondition.NONE));
+        commands.add(Commands.deleteObject(BUCKET, KEY, WriteCondition.NONE));
         commands.add(new Command.RaiseFeatureLevel(12));
         commands.addAll(commandsWith(OptionalLong.of(0), Optional.of("5:null")));
         return new EntryCodec.Entry(
-                GoldenEntry.STAMP_MILLIS + 1,
+                LogTime.of(GoldenEntry.STAMP_MILLIS + 1),
                 commands.stream().map(command -> new Envelope(0, 0, 0, command)).toList());
     }
 

@@ -35,7 +35,7 @@ final class GoldenDeclaredGrants {
                         new UserProfile(id, new UserName("job"), Optional.empty(), Optional.empty()), Optional.empty()),
                 new IdentityCommand.SetSessionSecret(id, new SessionSecret(new byte[SessionSecret.BYTES]), true)));
         return new EntryCodec.Entry(
-                GoldenEntry.STAMP_MILLIS + 1,
+                LogTime.of(GoldenEntry.STAMP_MILLIS + 1),
                 commands.stream().map(command -> new Envelope(0, 0, 0, command)).toList());
     }
 }

@@ -24,7 +24,7 @@ final class GoldenDeclaredKeys {
                 new Command.DeclareUserKey(USER, new AccessCredentials("OLD", "the second secret")),
                 new Command.DeclareUserKey(USER, new AccessCredentials("NEW", "a declared secret")));
         return new EntryCodec.Entry(
-                GoldenEntry.STAMP_MILLIS + 1,
+                LogTime.of(GoldenEntry.STAMP_MILLIS + 1),
                 commands.stream().map(command -> new Envelope(0, 0, 0, command)).toList());
     }
 }

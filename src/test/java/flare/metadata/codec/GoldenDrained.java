@@ -15,7 +15,7 @@ final class GoldenDrained {
         Command<?> drain = new Command.DrainNode(new NodeId(1), 3);
         Command<?> retire = new Command.RetireCopy(new ChunkId(new BlobId(1, 7), 0), new NodeId(2), List.of(), 3);
         return new EntryCodec.Entry(
-                GoldenEntry.STAMP_MILLIS + 1,
+                LogTime.of(GoldenEntry.STAMP_MILLIS + 1),
                 List.of(new Envelope(1, 600, 600, drain), new Envelope(1, 601, 600, retire)));
     }
 }

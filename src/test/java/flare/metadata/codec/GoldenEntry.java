@@ -69,7 +69,7 @@ final class GoldenEntry {
                         ObjectAttributes.NONE,
                         new Command.NewContent.Inline(new byte[] {1, 2, 3}),
                         WriteCondition.NONE),
-                new Command.DeleteObject(bucket, ObjectKey.of("none"), condition),
+                Commands.deleteObject(bucket, ObjectKey.of("none"), condition),
                 new Command.FreeBlob(new BlobId(1, 99), 10, 3),
                 new Command.FreeOrphans(node, List.of(new ChunkId(new BlobId(1, 3), 0)), 3),
                 new Command.ClearFreed(List.of(new Command.FreedCopy(node, chunk, 2))),
@@ -94,6 +94,6 @@ final class GoldenEntry {
         for (int i = 0; i < commands.size(); i++) {
             envelopes.add(new Envelope(i == 10 ? 1 : 0, i, 1, commands.get(i)));
         }
-        return new EntryCodec.Entry(STAMP_MILLIS, envelopes);
+        return new EntryCodec.Entry(LogTime.of(STAMP_MILLIS), envelopes);
     }
 }

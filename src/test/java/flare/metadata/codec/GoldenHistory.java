@@ -55,14 +55,16 @@ final class GoldenHistory {
                 KeySelection.ALL,
                 new BucketName("running"),
                 EncryptionRules.BUCKET_AND_SERVER));
-        return new EntryCodec.Entry(GoldenEntry.STAMP_MILLIS + 1, commands);
+        return new EntryCodec.Entry(LogTime.of(GoldenEntry.STAMP_MILLIS + 1), commands);
     }
 
     private EntryCodec.Entry build() {
         add(new HistoryCommand.SetDefaultHistory(Duration.ofDays(7)));
         add(new Command.CreateBucket(
-                new BucketName("undo"), "owner", Map.of(DocumentKind.PUBLIC_ACCESS_BLOCK, new Document(new byte[] {7
-                }))));
+                new BucketName("undo"),
+                "owner",
+                Map.of(DocumentKind.PUBLIC_ACCESS_BLOCK, new Document(new byte[] {7})),
+                false));
         add(new HistoryCommand.SetHistory(BUCKET, Duration.ofDays(1), Optional.of(1000L), true));
         long first = put("a", 1);
         long point = put("b", 2);
@@ -98,7 +100,7 @@ final class GoldenHistory {
                         EncryptionRules.BUCKET)),
                 1,
                 1);
-        return new EntryCodec.Entry(GoldenEntry.STAMP_MILLIS + 1, commands);
+        return new EntryCodec.Entry(LogTime.of(GoldenEntry.STAMP_MILLIS + 1), commands);
     }
 
     private long put(String key, int size) {
@@ -113,7 +115,7 @@ final class GoldenHistory {
     }
 
     private void delete(String key) {
-        add(new Command.DeleteObject(BUCKET, ObjectKey.of(key), WriteCondition.NONE));
+        add(Commands.deleteObject(BUCKET, ObjectKey.of(key), WriteCondition.NONE));
     }
 
     /** Each key that the step writes uses one more point. */

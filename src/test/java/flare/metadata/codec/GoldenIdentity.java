@@ -70,7 +70,7 @@ final class GoldenIdentity {
                 new IdentityCommand.SetSessionSecret(LOCAL, secret('1'), true),
                 new IdentityCommand.LogInExternal(login, secret('2')));
         return new EntryCodec.Entry(
-                GoldenEntry.STAMP_MILLIS + 1,
+                LogTime.of(GoldenEntry.STAMP_MILLIS + 1),
                 commands.stream().map(command -> new Envelope(0, 0, 0, command)).toList());
     }
 

@@ -52,7 +52,7 @@ final class GoldenKeptSettings {
                         new Target(new TargetName("hook"), TargetKind.WEBHOOK, Map.of(), Map.of(), Set.of(), Set.of()),
                         false)));
         return new EntryCodec.Entry(
-                GoldenEntry.STAMP_MILLIS + 1,
+                LogTime.of(GoldenEntry.STAMP_MILLIS + 1),
                 commands.stream().map(command -> new Envelope(0, 0, 0, command)).toList());
     }
 

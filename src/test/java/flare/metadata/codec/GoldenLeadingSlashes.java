@@ -16,6 +16,7 @@ final class GoldenLeadingSlashes {
         Document mark = new Document("drop".getBytes(StandardCharsets.UTF_8));
         Command<?> create = new Command.CreateBucket(
                 new BucketName("avatars"), "", Map.of(DocumentKind.NO_LEADING_SLASHES, mark), false);
-        return new EntryCodec.Entry(GoldenEntry.STAMP_MILLIS + 1, List.of(new Envelope(1, 800, 800, create)));
+        return new EntryCodec.Entry(
+                LogTime.of(GoldenEntry.STAMP_MILLIS + 1), List.of(new Envelope(1, 800, 800, create)));
     }
 }

@@ -14,6 +14,7 @@ import flare.model.lifecycle.LifecycleRule.Filter;
 import flare.model.lifecycle.LifecycleRule.Form;
 import flare.model.lifecycle.LifecycleRule.Noncurrent;
 import flare.model.lifecycle.LifecycleRules;
+import flare.model.lifecycle.Lifecycles;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -57,7 +58,7 @@ final class GoldenLifecycle {
         for (int i = 0; i < commands.size(); i++) {
             envelopes.add(new Envelope(1, 700 + i, 700, commands.get(i)));
         }
-        return new EntryCodec.Entry(GoldenEntry.STAMP_MILLIS + 1, envelopes);
+        return new EntryCodec.Entry(LogTime.of(GoldenEntry.STAMP_MILLIS + 1), envelopes);
     }
 
     private static Command.PutObject put() {
@@ -86,14 +87,14 @@ final class GoldenLifecycle {
                                 "days",
                                 true,
                                 all,
-                                Optional.of(Expiration.afterDays(30)),
+                                Optional.of(Lifecycles.afterDays(30)),
                                 Optional.of(new Noncurrent(Optional.of(3), Optional.of(2))),
                                 Optional.empty(),
                                 false),
                         new LifecycleRule(
                                 "date",
                                 false,
-                                Filter.prefix(""),
+                                Lifecycles.prefix(""),
                                 Optional.of(new Expiration(
                                         Optional.empty(), Optional.of(Instant.ofEpochSecond(86_400)), false)),
                                 Optional.empty(),

@@ -84,6 +84,6 @@ final class GoldenLocks {
         for (int i = 0; i < commands.size(); i++) {
             envelopes.add(new Envelope(1, 600 + i, 600, commands.get(i)));
         }
-        return new EntryCodec.Entry(GoldenEntry.STAMP_MILLIS + 1, envelopes);
+        return new EntryCodec.Entry(LogTime.of(GoldenEntry.STAMP_MILLIS + 1), envelopes);
     }
 }

@@ -28,6 +28,6 @@ final class GoldenLostNodes {
         for (int i = 0; i < commands.size(); i++) {
             envelopes.add(new Envelope(1, 250 + i, 250, commands.get(i)));
         }
-        return new EntryCodec.Entry(GoldenEntry.STAMP_MILLIS + 1, envelopes);
+        return new EntryCodec.Entry(LogTime.of(GoldenEntry.STAMP_MILLIS + 1), envelopes);
     }
 }

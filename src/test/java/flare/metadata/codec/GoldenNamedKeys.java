@@ -92,6 +92,6 @@ final class GoldenNamedKeys {
     static EntryCodec.Entry entry() {
         List<Envelope> envelopes = new ArrayList<>();
         commands().forEach(command -> envelopes.add(new Envelope(1, 600 + envelopes.size(), 600, command)));
-        return new EntryCodec.Entry(GoldenEntry.STAMP_MILLIS + 1, envelopes);
+        return new EntryCodec.Entry(LogTime.of(GoldenEntry.STAMP_MILLIS + 1), envelopes);
     }
 }

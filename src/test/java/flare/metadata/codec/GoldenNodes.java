@@ -20,6 +20,6 @@ final class GoldenNodes {
         for (int i = 0; i < commands.size(); i++) {
             envelopes.add(new Envelope(1, 200 + i, 200, commands.get(i)));
         }
-        return new EntryCodec.Entry(GoldenEntry.STAMP_MILLIS + 1, envelopes);
+        return new EntryCodec.Entry(LogTime.of(GoldenEntry.STAMP_MILLIS + 1), envelopes);
     }
 }

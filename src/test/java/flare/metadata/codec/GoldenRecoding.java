@@ -63,7 +63,7 @@ final class GoldenRecoding {
                 new Command.AddSuccessor(OLD, successor, Golden.SECOND.term()),
                 new Command.ReplaceBlobs(version, List.of(OLD), Golden.SECOND.term())));
         return new EntryCodec.Entry(
-                GoldenEntry.STAMP_MILLIS + 1,
+                LogTime.of(GoldenEntry.STAMP_MILLIS + 1),
                 commands.stream().map(command -> new Envelope(0, 0, 0, command)).toList());
     }
 }

@@ -34,7 +34,7 @@ final class GoldenRename {
                 new WriteCondition(List.of(), List.of("*")),
                 -7);
         return new EntryCodec.Entry(
-                GoldenEntry.STAMP_MILLIS + 1,
+                LogTime.of(GoldenEntry.STAMP_MILLIS + 1),
                 List.of(
                         new Envelope(1, 800, 800, new Command.CreateBucket(new BucketName("moves"))),
                         new Envelope(1, 801, 800, put),

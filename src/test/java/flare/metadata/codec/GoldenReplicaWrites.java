@@ -1,6 +1,7 @@
 package flare.metadata.codec;
 
 import flare.metadata.Command;
+import flare.metadata.Commands;
 import flare.model.BucketId;
 import flare.model.BucketInfo.Document;
 import flare.model.BucketInfo.DocumentKind;
@@ -77,7 +78,7 @@ final class GoldenReplicaWrites {
                 new Command.AmendReplica(bucket, KEY, first.withLock(lock.withLegalHold(true)), Map.of("a", "1")),
                 put(bucket, Optional.of(first)),
                 put(bucket, Optional.empty()),
-                new Command.DeleteObject(bucket, KEY, WriteCondition.NONE),
+                Commands.deleteObject(bucket, KEY, WriteCondition.NONE),
                 new Command.SetLegalHold(bucket, KEY, Optional.of(TEXT_ID), false));
         return entryOf(commands);
     }
@@ -87,7 +88,7 @@ final class GoldenReplicaWrites {
         for (int i = 0; i < commands.size(); i++) {
             envelopes.add(new Envelope(1, 1000 + i, 1000, commands.get(i)));
         }
-        return new EntryCodec.Entry(GoldenEntry.STAMP_MILLIS + 1, envelopes);
+        return new EntryCodec.Entry(LogTime.of(GoldenEntry.STAMP_MILLIS + 1), envelopes);
     }
 
     private static long version(int command) {

@@ -12,7 +12,7 @@ import flare.model.VersionLock.Mode;
 import flare.model.VersionLock.Retention;
 import flare.model.WriteCondition;
 import flare.model.lifecycle.LifecycleRule;
-import flare.model.lifecycle.LifecycleRules;
+import flare.model.lifecycle.Lifecycles;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -53,23 +53,17 @@ final class GoldenResetTime {
                 Commands.putObject(bucket, key, 1, "e", ObjectAttributes.NONE, content, WriteCondition.NONE),
                 new Command.SetRetention(bucket, key, Optional.empty(), Optional.of(retention), false)));
         return new EntryCodec.Entry(
-                millis,
+                LogTime.of(millis),
                 commands.stream().map(command -> new Envelope(0, 0, 0, command)).toList());
     }
 
     static EntryCodec.Entry entry() {
         long clockMillis = GoldenEntry.STAMP_MILLIS - Duration.ofDays(1).toMillis();
         LifecycleRule rule = new LifecycleRule(
-                "rule",
-                true,
-                LifecycleRule.Filter.prefix(""),
-                Optional.empty(),
-                Optional.empty(),
-                Optional.of(7),
-                false);
+                "rule", true, Lifecycles.prefix(""), Optional.empty(), Optional.empty(), Optional.of(7), false);
         List<Command<?>> commands = List.of(
                 new Command.CreateBucket(new BucketName("before")),
-                new Command.SetLifecycle(new BucketId(2), Optional.of(new LifecycleRules(List.of(rule)))),
+                new Command.SetLifecycle(new BucketId(2), Optional.of(Lifecycles.of(List.of(rule)))),
                 new Command.ResetTime(Instant.ofEpochMilli(clockMillis + 1)),
                 new Command.CreateBucket(new BucketName("after")));
         List<Envelope> envelopes = new ArrayList<>();

@@ -39,7 +39,7 @@ final class GoldenRevocations {
                 new Command.RemoveUser(profile("3").id()),
                 new Command.CreateUser(profile("4"), Optional.of(new AccessCredentials("SERIAL", "a plain secret")))));
         return new EntryCodec.Entry(
-                GoldenEntry.STAMP_MILLIS + 1,
+                LogTime.of(GoldenEntry.STAMP_MILLIS + 1),
                 commands.stream().map(command -> new Envelope(0, 0, 0, command)).toList());
     }
 

@@ -23,6 +23,6 @@ final class GoldenSettings {
         for (int i = 0; i < commands.size(); i++) {
             envelopes.add(new Envelope(1, 400 + i, 400, commands.get(i)));
         }
-        return new EntryCodec.Entry(GoldenEntry.STAMP_MILLIS + 1, envelopes);
+        return new EntryCodec.Entry(LogTime.of(GoldenEntry.STAMP_MILLIS + 1), envelopes);
     }
 }

@@ -61,13 +61,14 @@ final class GoldenSpace {
                         Optional.empty(),
                         Optional.empty(),
                         List.of()),
-                new Command.DeleteObject(bucket, key, Optional.of(new VersionId(version(4))), WriteCondition.NONE),
+                new Command.DeleteObject(
+                        bucket, key, Optional.of(new VersionId(version(4))), WriteCondition.NONE, false),
                 new Command.AbandonCopy(new ChunkId(new BlobId(1, 7), 1), new NodeId(2), 1));
         List<Envelope> envelopes = new ArrayList<>();
         for (int i = 0; i < commands.size(); i++) {
             envelopes.add(new Envelope(1, 500 + i, 500, commands.get(i)));
         }
-        return new EntryCodec.Entry(GoldenEntry.STAMP_MILLIS + 1, envelopes);
+        return new EntryCodec.Entry(LogTime.of(GoldenEntry.STAMP_MILLIS + 1), envelopes);
     }
 
     /** Returns the version number of the command at this index in the entry. */

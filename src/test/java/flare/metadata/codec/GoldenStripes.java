@@ -64,7 +64,7 @@ final class GoldenStripes {
                         WriteCondition.NONE),
                 new Command.DropShard(new ChunkId(BLOB, 1), new NodeId(2), verified, 1)));
         return new EntryCodec.Entry(
-                GoldenEntry.STAMP_MILLIS + 1,
+                LogTime.of(GoldenEntry.STAMP_MILLIS + 1),
                 commands.stream().map(command -> new Envelope(0, 0, 0, command)).toList());
     }
 }

@@ -42,7 +42,7 @@ final class GoldenVersions {
         for (int i = 0; i < commands.size(); i++) {
             envelopes.add(new Envelope(1, 100 + i, 100, commands.get(i)));
         }
-        return new EntryCodec.Entry(GoldenEntry.STAMP_MILLIS + 1, envelopes);
+        return new EntryCodec.Entry(LogTime.of(GoldenEntry.STAMP_MILLIS + 1), envelopes);
     }
 
     private static List<Command<?>> commands() {
@@ -73,17 +73,17 @@ final class GoldenVersions {
                         Optional.of("other"),
                         Optional.of("public-read"),
                         WriteCondition.NONE),
-                new Command.DeleteObject(BUCKET, KEY, WriteCondition.NONE),
+                Commands.deleteObject(BUCKET, KEY, WriteCondition.NONE),
                 new Command.AmendVersion(
                         BUCKET,
                         KEY,
                         Optional.of(VersionId.NULL),
                         Optional.of(Map.of("d", "4")),
                         Optional.of("private")),
-                new Command.DeleteObject(BUCKET, KEY, Optional.of(new VersionId(99)), WriteCondition.NONE),
+                new Command.DeleteObject(BUCKET, KEY, Optional.of(new VersionId(99)), WriteCondition.NONE, false),
                 new Command.SetDocument(BUCKET, DocumentKind.POLICY, Optional.of(new Document(policy))),
                 new Command.SetDocument(BUCKET, DocumentKind.CORS, Optional.empty()),
-                new Command.CreateBucket(new BucketName("owned"), "owner"),
+                new Command.CreateBucket(new BucketName("owned"), "owner", Map.of(), false),
                 new Command.CreateUpload(
                         BUCKET,
                         KEY,

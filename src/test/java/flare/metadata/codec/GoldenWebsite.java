@@ -18,7 +18,7 @@ final class GoldenWebsite {
 
     static EntryCodec.Entry entry() {
         return new EntryCodec.Entry(
-                GoldenEntry.STAMP_MILLIS + 1,
+                LogTime.of(GoldenEntry.STAMP_MILLIS + 1),
                 List.of(
                         new Envelope(1, 800, 800, new Command.CreateBucket(new BucketName("site"))),
                         new Envelope(1, 801, 800, configuration())));

@@ -22,6 +22,6 @@ final class GoldenWorkers {
         for (int i = 0; i < commands.size(); i++) {
             envelopes.add(new Envelope(1, 300 + i, 300, commands.get(i)));
         }
-        return new EntryCodec.Entry(GoldenEntry.STAMP_MILLIS + 1, envelopes);
+        return new EntryCodec.Entry(LogTime.of(GoldenEntry.STAMP_MILLIS + 1), envelopes);
     }
 }

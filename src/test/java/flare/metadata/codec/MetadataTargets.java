@@ -40,12 +40,12 @@ public final class MetadataTargets {
                 Set.of(MalformedEntryException.class, IOException.class, FlareException.class),
                 Stream.of(Golden.values()).map(Golden::released).toList(),
                 input -> {
-                    EntryCodec.Entry entry = EntryCodec.decode(input);
+                    EntryCodec.Entry entry = EntryBytes.decode(input);
                     // Encoding throws if this release would not write the entry.
                     byte[] encoded = EntryBytes.of(entry);
-                    EntryCodec.Entry again = EntryCodec.decode(encoded);
+                    EntryCodec.Entry again = EntryBytes.decode(encoded);
                     Target.require(Arrays.equals(EntryBytes.of(again), encoded), "an entry is written as it was read");
-                    EntryCodec.decode(EntryCodec.stamp(encoded, LogTime.of(5)));
+                    EntryBytes.decode(EntryCodec.stamp(encoded, LogTime.of(5)));
                 });
     }
 

@@ -8,6 +8,7 @@ import flare.metadata.FsckReport;
 import flare.metadata.Query;
 import flare.metadata.codec.CommandCheck;
 import flare.metadata.codec.Envelope;
+import flare.metadata.codec.LogTime;
 import flare.metadata.rows.EntryBatch;
 import flare.metadata.rows.Family;
 import flare.metadata.rows.Keys;
@@ -85,7 +86,7 @@ class FsckRepairTest {
                 fill(replica, seed);
                 if (seed % 2 == 0) {
                     Envelope count = new Envelope(0, 0, 0, new Command.CountSpace(CommandCheck.MAX_ROWS, 1));
-                    replica.state().apply(new Position(1, ENTRIES + 1), 2_000_000L, List.of(count));
+                    replica.state().apply(new Position(1, ENTRIES + 1), LogTime.of(2_000_000L), List.of(count));
                 }
                 Map<String, String> before = rows(replica);
                 CountersRow counters =
@@ -274,8 +275,8 @@ class FsckRepairTest {
                         repair(replica, FsckRepair.ALL);
                     }
                     List<Envelope> entry = index == 1 ? commands.firstEntry() : commands.entry(1);
-                    model.apply(new Position(1, index), 1_000_000L + index, entry);
-                    replica.state().apply(new Position(1, index), 1_000_000L + index, entry);
+                    model.apply(new Position(1, index), LogTime.of(1_000_000L + index), entry);
+                    replica.state().apply(new Position(1, index), LogTime.of(1_000_000L + index), entry);
                 }
             }
         }
@@ -328,12 +329,12 @@ class FsckRepairTest {
         RandomCommands commands = new RandomCommands(new Random(seed), model);
         for (int index = 1; index <= ENTRIES; index++) {
             List<Envelope> entry = index == 1 ? commands.firstEntry() : commands.entry(1);
-            model.apply(new Position(1, index), 1_000_000L + index, entry);
-            replica.state().apply(new Position(1, index), 1_000_000L + index, entry);
+            model.apply(new Position(1, index), LogTime.of(1_000_000L + index), entry);
+            replica.state().apply(new Position(1, index), LogTime.of(1_000_000L + index), entry);
         }
         // Finish counting, because partial totals are not repaired.
         Envelope count = new Envelope(0, 0, 0, new Command.CountSpace(CommandCheck.MAX_ROWS, 1));
-        replica.state().apply(new Position(1, ENTRIES + 1), 2_000_000L, List.of(count));
+        replica.state().apply(new Position(1, ENTRIES + 1), LogTime.of(2_000_000L), List.of(count));
     }
 
     private static byte[] fillUntilABlobIsCountedOn(Replica replica) throws Exception {
@@ -383,7 +384,7 @@ class FsckRepairTest {
         replica.change(Family.DEAD, key, new byte[0]);
         Command<?> free = new Command.FreeBlob(Keys.blobOf(key), CommandCheck.MAX_ROWS, 1);
         Position next = new Position(1, replica.state().applied().index() + 1);
-        replica.state().apply(next, 2_000_000L, List.of(new Envelope(0, 0, 0, free)));
+        replica.state().apply(next, LogTime.of(2_000_000L), List.of(new Envelope(0, 0, 0, free)));
     }
 
     private static boolean isBeingCounted(Replica replica) {

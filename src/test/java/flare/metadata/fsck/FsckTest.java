@@ -6,6 +6,7 @@ import flare.metadata.Command;
 import flare.metadata.FsckReport;
 import flare.metadata.codec.CommandCheck;
 import flare.metadata.codec.Envelope;
+import flare.metadata.codec.LogTime;
 import flare.metadata.rows.EntryBatch;
 import flare.metadata.rows.Family;
 import flare.metadata.rows.Keys;
@@ -40,8 +41,8 @@ class FsckTest {
         RandomCommands commands = new RandomCommands(new Random(seed), model);
         for (int index = 1; index <= ENTRIES; index++) {
             List<Envelope> entry = index == 1 ? commands.firstEntry() : commands.entry(1);
-            model.apply(new Position(1, index), 1_000_000L + index, entry);
-            replica.state().apply(new Position(1, index), 1_000_000L + index, entry);
+            model.apply(new Position(1, index), LogTime.of(1_000_000L + index), entry);
+            replica.state().apply(new Position(1, index), LogTime.of(1_000_000L + index), entry);
         }
     }
 
@@ -105,7 +106,7 @@ class FsckTest {
             BlobRow blob = EntryBatch.parse(Family.BLOB, replica.row(Family.BLOB, blobKey), BlobRow.parser());
             Position next = new Position(1, ENTRIES + 1);
             Envelope count = new Envelope(0, 0, 0, new Command.CountSpace(CommandCheck.MAX_ROWS, 1));
-            replica.state().apply(next, 2_000_000L, List.of(count));
+            replica.state().apply(next, LogTime.of(2_000_000L), List.of(count));
             assertThat(replica.fsck(100).first()).isEmpty();
 
             replica.change(

@@ -6,6 +6,7 @@ import flare.metadata.Command;
 import flare.metadata.Unavailable;
 import flare.metadata.codec.EncodedEnvelope;
 import flare.metadata.codec.Envelope;
+import flare.metadata.codec.LogTime;
 import flare.metadata.codec.Outcome;
 import flare.metadata.peer.ScriptedLog.Proposal;
 import flare.metadata.raft.CommandLog;
@@ -191,7 +192,7 @@ class MetadataActorTest extends MetadataActorFixture {
         LedgerState state = LedgerState.open(directory);
         state.apply(
                 new Position(1, SESSION),
-                0,
+                LogTime.of(0),
                 List.of(new Envelope(0, 0, 0, new Command.OpenSession(UUID.randomUUID(), Optional.empty()))));
         ActorRef<MetadataActor.Message> actor = actor(new ForgetfulLog(state));
         List<CompletableFuture<Object>> results =
@@ -217,7 +218,7 @@ class MetadataActorTest extends MetadataActorFixture {
             try {
                 List<Outcome> outcomes = state.apply(
                         next,
-                        0,
+                        LogTime.of(0),
                         commands.stream().map(EncodedEnvelope::envelope).toList());
                 return attempts++ % 2 == 0
                         ? CompletableFuture.failedFuture(Unavailable.because("the leader is gone"))

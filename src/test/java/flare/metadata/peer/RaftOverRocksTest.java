@@ -161,7 +161,7 @@ class RaftOverRocksTest {
             var version = Optional.of(info.versionId());
             var retention = new Retention(Mode.COMPLIANCE, clock.instant().plus(Duration.ofDays(30)));
             blocking.submit(new Command.SetRetention(vault, info.key(), version, Optional.of(retention), false));
-            delete = new Command.DeleteObject(vault, info.key(), version, WriteCondition.NONE);
+            delete = new Command.DeleteObject(vault, info.key(), version, WriteCondition.NONE, false);
         }
         Instant written = clock.instant();
         clock.wrongBy(Duration.ofDays(365));

@@ -88,7 +88,11 @@ class RaftSupervisorTest {
                 for (int value = 0; value < 3; value++) {
                     a.put("key", value);
                     Query.OpenObject open = new Query.OpenObject(
-                            bucket, ObjectKey.of("key"), metadata.session().id());
+                            bucket,
+                            ObjectKey.of("key"),
+                            Optional.empty(),
+                            Optional.empty(),
+                            metadata.session().id());
                     // Retry only errors, so that a stale result fails the test.
                     var opened = await().atMost(DiskProcess.LIMIT)
                             .ignoreExceptions()

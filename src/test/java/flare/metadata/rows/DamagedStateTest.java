@@ -11,6 +11,7 @@ import flare.metadata.Commands;
 import flare.metadata.NewCluster;
 import flare.metadata.Query;
 import flare.metadata.codec.Envelope;
+import flare.metadata.codec.LogTime;
 import flare.metadata.group.RaftTransport;
 import flare.metadata.peer.OneDirectory;
 import flare.metadata.peer.RaftCluster;
@@ -223,7 +224,7 @@ class DamagedStateTest {
         long index = 0;
         for (Command<?> command : commands()) {
             index++;
-            state.apply(new ReplicatedState.Position(1, index), 1, List.of(new Envelope(0, 0, 0, command)));
+            state.apply(new ReplicatedState.Position(1, index), LogTime.of(1), List.of(new Envelope(0, 0, 0, command)));
         }
     }
 

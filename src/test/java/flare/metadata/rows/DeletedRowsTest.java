@@ -8,6 +8,7 @@ import flare.metadata.Command;
 import flare.metadata.Commands;
 import flare.metadata.FeatureLevel;
 import flare.metadata.codec.Envelope;
+import flare.metadata.codec.LogTime;
 import flare.metadata.codec.Outcome;
 import flare.metadata.state.ReplicatedState.Position;
 import flare.metadata.state.RocksState;
@@ -20,6 +21,7 @@ import flare.model.VersionId;
 import flare.model.WriteCondition;
 import flare.model.lifecycle.LifecycleRule;
 import flare.model.lifecycle.LifecycleRules;
+import flare.model.lifecycle.Lifecycles;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -51,11 +53,11 @@ class DeletedRowsTest {
     /** Allows for tombstones in the memtable, and for files that have too few tombstones to trigger a compaction. */
     private static final long BOUND = 2 * Store.MAX_DELETES_IN_MEMORY;
 
-    private static final LifecycleRules RULES = new LifecycleRules(List.of(new LifecycleRule(
+    private static final LifecycleRules RULES = Lifecycles.of(List.of(new LifecycleRule(
             "all",
             true,
-            LifecycleRule.Filter.prefix(""),
-            Optional.of(LifecycleRule.Expiration.afterDays(1)),
+            Lifecycles.prefix(""),
+            Optional.of(Lifecycles.afterDays(1)),
             Optional.empty(),
             Optional.empty(),
             false)));
@@ -71,7 +73,7 @@ class DeletedRowsTest {
         try (RocksState state = RocksState.open(store)) {
             apply(state, List.of(new Command.InitCluster(new UUID(1, 1), new ClusterSettings(1, 1 << 20, "x"))));
             each(state, store, DeletedRowsTest::put);
-            each(state, store, i -> new Command.DeleteObject(BUCKET, key(i), WriteCondition.NONE));
+            each(state, store, i -> Commands.deleteObject(BUCKET, key(i), WriteCondition.NONE));
             // Inspecting the store from outside can fail if a compaction deletes a file at the same time.
             await().atMost(Duration.ofSeconds(30))
                     .ignoreException(RocksDBException.class)
@@ -99,7 +101,7 @@ class DeletedRowsTest {
                 newestFirst.push(((ObjectInfo) apply(state, put(0))).versionId());
                 if (markers) {
                     Deletion marker =
-                            (Deletion) apply(state, new Command.DeleteObject(BUCKET, key(0), WriteCondition.NONE));
+                            (Deletion) apply(state, Commands.deleteObject(BUCKET, key(0), WriteCondition.NONE));
                     newestFirst.push(marker.versionId().orElseThrow());
                 }
             }
@@ -121,7 +123,8 @@ class DeletedRowsTest {
     }
 
     private Object apply(RocksState state, Command<?> command) throws Exception {
-        List<Outcome> outcomes = state.apply(new Position(1, ++index), 1, List.of(new Envelope(0, 0, 0, command)));
+        List<Outcome> outcomes =
+                state.apply(new Position(1, ++index), LogTime.of(1), List.of(new Envelope(0, 0, 0, command)));
         assertThat(outcomes).allMatch(Outcome.Accepted.class::isInstance);
         return ((Outcome.Accepted) outcomes.get(0)).value();
     }
@@ -145,7 +148,8 @@ class DeletedRowsTest {
         for (Command<?> command : commands) {
             entry.add(new Envelope(0, 0, 0, command));
         }
-        assertThat(state.apply(new Position(1, index), 1, entry)).allMatch(Outcome.Accepted.class::isInstance);
+        assertThat(state.apply(new Position(1, index), LogTime.of(1), entry))
+                .allMatch(Outcome.Accepted.class::isInstance);
     }
 
     private static Command<?> put(int number) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import flare.metadata.Command;
 import flare.metadata.codec.Envelope;
+import flare.metadata.codec.LogTime;
 import flare.metadata.codec.Outcome;
 import flare.metadata.state.ReplicatedState;
 import flare.metadata.state.RocksState;
@@ -82,7 +83,10 @@ class EndedSessionsTest {
 
     private static Outcome apply(RocksState state, Command<?> command) throws Exception {
         long next = state.applied().index() + 1;
-        return state.apply(new ReplicatedState.Position(1, next), next, List.of(new Envelope(0, 0, 0, command)))
+        return state.apply(
+                        new ReplicatedState.Position(1, next),
+                        LogTime.of(next),
+                        List.of(new Envelope(0, 0, 0, command)))
                 .get(0);
     }
 }

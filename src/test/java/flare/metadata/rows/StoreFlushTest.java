@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import flare.metadata.Command;
 import flare.metadata.codec.Envelope;
+import flare.metadata.codec.LogTime;
 import flare.metadata.peer.SinglePeerTest;
 import flare.metadata.state.ReplicatedState.Position;
 import flare.metadata.state.RocksState;
@@ -38,7 +39,10 @@ class StoreFlushTest {
         Path live = directory.resolve("live");
         try (RocksState state = RocksState.open(live, MEMORY)) {
             for (int index = 1; index <= Store.MAX_ENTRIES_IN_MEMORY; index++) {
-                state.apply(new Position(1, index), 1, List.of(new Envelope(0, 0, 0, new Command.CloseSession(index))));
+                state.apply(
+                        new Position(1, index),
+                        LogTime.of(1),
+                        List.of(new Envelope(0, 0, 0, new Command.CloseSession(index))));
             }
             await().atMost(Duration.ofSeconds(30))
                     .pollInterval(Duration.ofMillis(200))

@@ -60,7 +60,8 @@ record BucketView(List<ObjectInfo> versions, Map<String, Stored> objects) {
         Map<String, Stored> objects = new TreeMap<>();
         for (ObjectInfo info : versions) {
             if (info.mark().latest() && !info.mark().deleteMarker()) {
-                Query.OpenedObject opened = state.query(new Query.OpenObject(bucket, info.key(), state.session));
+                Query.OpenedObject opened = state.query(
+                        new Query.OpenObject(bucket, info.key(), Optional.empty(), Optional.empty(), state.session));
                 List<ObjectPart> parts = info.parts() == 0
                         ? List.of()
                         : state.query(new Query.ListObjectParts(bucket, info.key(), Optional.empty(), 0, 100))

@@ -7,6 +7,7 @@ import flare.metadata.ChangeQuery;
 import flare.metadata.Command;
 import flare.metadata.Query;
 import flare.metadata.codec.Envelope;
+import flare.metadata.codec.LogTime;
 import flare.metadata.codec.Outcome;
 import flare.metadata.fsck.Fsck;
 import flare.model.BucketId;
@@ -101,8 +102,8 @@ class ChangeReplayTest {
             ReplicatedState.Position next =
                     new ReplicatedState.Position(1, state.applied().index() + 1);
             long millis = 1_000_000 + next.index();
-            model.apply(next, millis, List.of(envelope));
-            return state.apply(next, millis, List.of(envelope)).get(0);
+            model.apply(next, LogTime.of(millis), List.of(envelope));
+            return state.apply(next, LogTime.of(millis), List.of(envelope)).get(0);
         }
     }
 

@@ -90,7 +90,7 @@ class ChangeRulesTest extends VersionRulesFixture {
         Optional<VersionId> version = Optional.of(put("a").versionId());
         subscribe();
         accept(new Command.SetLegalHold(BUCKET, KEY, version, true));
-        reject(Fault.ACCESS_DENIED, new Command.DeleteObject(BUCKET, KEY, version, WriteCondition.NONE));
+        reject(Fault.ACCESS_DENIED, new Command.DeleteObject(BUCKET, KEY, version, WriteCondition.NONE, false));
         assertThat(page(1).changes()).extracting(BucketChange::kind).containsExactly(ChangeKind.PUT_LEGAL_HOLD);
     }
 
@@ -166,7 +166,7 @@ class ChangeRulesTest extends VersionRulesFixture {
                 .ignoringFields("endSequencer")
                 .isEqualTo(old);
         List<ChangeCommand.Progress> progress = List.of(new ChangeCommand.Progress(
-                NOTIFIED, old.rulesRevision(), 2, Optional.empty(), List.of(), List.of(), ""));
+                NOTIFIED, old.rulesRevision(), 2, Optional.empty(), List.of(), List.of(), "", "", false));
         reject(Fault.CONFLICT, new ChangeCommand.AdvanceSubscriptions(progress, TERM - 1));
         accept(notifications("other rules"));
         accept(new ChangeCommand.AdvanceSubscriptions(progress, TERM));
@@ -186,7 +186,7 @@ class ChangeRulesTest extends VersionRulesFixture {
         reject(Fault.IN_USE, new ChangeCommand.RemoveTarget(HOOK));
 
         advance(new ChangeCommand.Progress(
-                NOTIFIED, subscription().rulesRevision(), 3, Optional.empty(), List.of(), List.of(), ""));
+                NOTIFIED, subscription().rulesRevision(), 3, Optional.empty(), List.of(), List.of(), "", "", false));
         trim(Long.MAX_VALUE);
         accept(new ChangeCommand.RemoveTarget(HOOK));
         assertThat(rowCount()).isZero();
@@ -351,7 +351,7 @@ class ChangeRulesTest extends VersionRulesFixture {
 
     private BucketId recreate(BucketId bucket, String owner) throws Exception {
         accept(new Command.DeleteBucket(bucket));
-        BucketId created = accept(new Command.CreateBucket(new BucketName("object"), owner));
+        BucketId created = accept(new Command.CreateBucket(new BucketName("object"), owner, Map.of(), false));
         accept(new Command.SetVersioning(created, true));
         return created;
     }
@@ -370,7 +370,9 @@ class ChangeRulesTest extends VersionRulesFixture {
                 Optional.of(new ChangeCommand.ScanProgress(request, Optional.empty(), 1, true)),
                 List.of(),
                 List.of(),
-                ""));
+                "",
+                "",
+                false));
     }
 
     private void advance(ChangeCommand.Progress progress) throws Exception {
@@ -415,7 +417,11 @@ class ChangeRulesTest extends VersionRulesFixture {
 
     private static Command<?> notifications(String rules) {
         return new ChangeCommand.SetRules(
-                BUCKET, Purpose.NOTIFICATION, new Document(bytes(rules)), List.of(Destination.notification(HOOK)));
+                BUCKET,
+                Purpose.NOTIFICATION,
+                new Document(bytes(rules)),
+                List.of(Destination.notification(HOOK)),
+                Optional.empty());
     }
 
     private static Command<?> replication(BucketName remote) {
@@ -424,6 +430,10 @@ class ChangeRulesTest extends VersionRulesFixture {
 
     private static Command<?> replication(BucketId bucket, BucketName remote) {
         return new ChangeCommand.SetRules(
-                bucket, Purpose.REPLICATION, new Document(NONE), List.of(Destination.replication(SITE, remote, false)));
+                bucket,
+                Purpose.REPLICATION,
+                new Document(NONE),
+                List.of(Destination.replication(SITE, remote, false)),
+                Optional.empty());
     }
 }

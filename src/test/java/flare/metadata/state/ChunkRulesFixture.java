@@ -41,7 +41,7 @@ abstract class ChunkRulesFixture extends RulesFixture {
     }
 
     void delete() throws Exception {
-        assertThat(accept(new Command.DeleteObject(BUCKET, KEY, WriteCondition.NONE))
+        assertThat(accept(Commands.deleteObject(BUCKET, KEY, WriteCondition.NONE))
                         .removed())
                 .isTrue();
     }

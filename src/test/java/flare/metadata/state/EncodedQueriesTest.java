@@ -3,6 +3,7 @@ package flare.metadata.state;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import flare.metadata.Query;
+import flare.metadata.codec.LogTime;
 import flare.metadata.codec.QueryCodec;
 import flare.metadata.state.ReplicatedState.Position;
 import java.lang.reflect.Proxy;
@@ -22,7 +23,9 @@ class EncodedQueriesTest {
         RandomCommands commands = new RandomCommands(new Random(1), model);
         for (int index = 1; index <= 200; index++) {
             model.apply(
-                    new Position(1, index), 1_000_000L + index, index == 1 ? commands.firstEntry() : commands.entry(1));
+                    new Position(1, index),
+                    LogTime.of(1_000_000L + index),
+                    index == 1 ? commands.firstEntry() : commands.entry(1));
         }
 
         assertThat(StateDump.of(remote, model.blobs.all.keySet(), model.sessions.all.keySet()))

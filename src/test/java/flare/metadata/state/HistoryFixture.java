@@ -57,7 +57,7 @@ abstract class HistoryFixture extends VersionRulesFixture {
     }
 
     void remove(String key) throws Exception {
-        accept(new Command.DeleteObject(BUCKET, ObjectKey.of(key), WriteCondition.NONE));
+        accept(Commands.deleteObject(BUCKET, ObjectKey.of(key), WriteCondition.NONE));
     }
 
     HistoryJob restore(long point) throws Exception {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import flare.metadata.ChangeCommand;
 import flare.metadata.ChangeQuery;
 import flare.metadata.Command;
+import flare.metadata.Commands;
 import flare.metadata.FeatureLevel;
 import flare.metadata.HistoryCommand;
 import flare.metadata.Query;
@@ -148,7 +149,7 @@ class HistoryJobRulesTest extends HistoryFixture {
         BucketId fork = state.query(new Query.FindBucket(FORK)).orElseThrow();
 
         for (Command<?> command : List.<Command<?>>of(
-                new Command.DeleteObject(fork, KEY, WriteCondition.NONE),
+                Commands.deleteObject(fork, KEY, WriteCondition.NONE),
                 new Command.DeleteBucket(fork),
                 new Command.SetVersioning(fork, true),
                 new HistoryCommand.SetHistory(fork, KEEP, Optional.empty(), false),
@@ -158,7 +159,7 @@ class HistoryJobRulesTest extends HistoryFixture {
         }
         List<Query<?>> reads = List.of(
                 new Query.StatObject(fork, KEY),
-                new Query.OpenObject(fork, KEY, session),
+                new Query.OpenObject(fork, KEY, Optional.empty(), Optional.empty(), session),
                 new Query.ListObjects(fork, NONE, NONE, NONE, 10),
                 new Query.ListVersions(fork, NONE, NONE, Query.VersionsMarker.START, 10),
                 new Query.ListObjectParts(fork, KEY, Optional.empty(), 0, 10));

@@ -73,7 +73,7 @@ final class HistorySimulation {
         int dice = random.nextInt(100);
         if (live.size() < 2) {
             BucketName name = newName();
-            oracle.accept(new Command.CreateBucket(name, "owner"));
+            oracle.accept(new Command.CreateBucket(name, "owner", Map.of(), false));
             oracle.follow(name, oracle.defaultKeep);
         } else if (live.size() > MAX_BUCKETS) {
             // Usually delete the newest bucket, so that the others get a long history.

@@ -168,7 +168,7 @@ final class LockRulesTest extends VersionRulesFixture {
     @Test
     void setsNoDefaultRetentionWhileTheClocksDisagreeExceptBeforeTheUpgrade() throws Exception {
         lockable(Optional.of(new DefaultRetention(Mode.COMPLIANCE, 30, 0)));
-        LogTime disputed = new LogTime(now().toEpochMilli(), Long.MAX_VALUE, true);
+        LogTime disputed = new LogTime(now().toEpochMilli(), Long.MAX_VALUE, true, 0, 0);
         assertThat(retentionAt(disputed)).isCloseTo(Duration.ofDays(30), Duration.ofMinutes(1));
 
         accept(new Command.RaiseFeatureLevel(FeatureLevel.RETENTION_FROM_LOG_TIME));

@@ -1,6 +1,7 @@
 package flare.metadata.state;
 
 import flare.metadata.Command;
+import flare.metadata.Commands;
 import flare.metadata.Query;
 import flare.metadata.state.ModelBucket.Version;
 import flare.model.BucketId;
@@ -125,7 +126,7 @@ final class ModelLifecycle {
                 return false;
             }
             if (!info.mark().deleteMarker()) {
-                objects.delete(new Command.DeleteObject(bucket.id, expiry.key(), WriteCondition.NONE), true);
+                objects.delete(Commands.deleteObject(bucket.id, expiry.key(), WriteCondition.NONE), true);
                 return true;
             }
         } else {

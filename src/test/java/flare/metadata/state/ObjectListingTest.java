@@ -8,6 +8,7 @@ import flare.metadata.Command;
 import flare.metadata.Commands;
 import flare.metadata.Query;
 import flare.metadata.codec.Envelope;
+import flare.metadata.codec.LogTime;
 import flare.metadata.state.ReplicatedState.Position;
 import flare.model.BucketId;
 import flare.model.Checksum;
@@ -210,8 +211,8 @@ final class ObjectListingTest {
     private void apply(RocksState state, ModelState model, Command<?> command) throws Exception {
         index++;
         List<Envelope> entry = List.of(new Envelope(0, 0, 0, command));
-        model.apply(new Position(1, index), index, entry);
-        state.apply(new Position(1, index), index, entry);
+        model.apply(new Position(1, index), LogTime.of(index), entry);
+        state.apply(new Position(1, index), LogTime.of(index), entry);
     }
 
     private static void assertSame(Query.ObjectPage actual, Query.ObjectPage expected, Query.ListObjects list) {

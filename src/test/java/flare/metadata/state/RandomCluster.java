@@ -48,7 +48,7 @@ final class RandomCluster {
             commands.add(new Command.RaiseFeatureLevel(next));
         }
         commands.add(new Command.CreateBucket(
-                new BucketName("bucket0"), "", Map.of(DocumentKind.IMPORT, RandomReplicas.MARK)));
+                new BucketName("bucket0"), "", Map.of(DocumentKind.IMPORT, RandomReplicas.MARK), false));
         commands.add(new Command.CreateUser(RandomUsers.profile(0), Optional.of(RandomUsers.pair(0))));
         commands.add(new IdentityCommand.PutPolicy(RandomIdentities.POLICIES.get(0), new Document(new byte[1])));
         commands.add(new IdentityCommand.ChangeGroup(RandomIdentities.GROUPS.get(0), Change.none(), true));

@@ -1,6 +1,7 @@
 package flare.metadata.state;
 
 import flare.metadata.Command;
+import flare.metadata.Commands;
 import flare.metadata.FeatureLevel;
 import flare.metadata.codec.CommandSpecs;
 import flare.metadata.codec.Envelope;
@@ -109,7 +110,7 @@ public final class RandomCommands {
             case 17, 18 -> bucketCommand();
             case 19, 20, 21, 22 -> putBlob();
             case 23, 24 -> putInline();
-            case 25, 26 -> new Command.DeleteObject(ids.bucket(), ids.key(), condition());
+            case 25, 26 -> Commands.deleteObject(ids.bucket(), ids.key(), condition());
             case 27, 28 ->
                 new Command.DeleteObject(
                         ids.bucket(), ids.key(), Optional.of(version()), condition(), random.nextBoolean());

@@ -3,10 +3,9 @@ package flare.metadata.state;
 import flare.metadata.Command;
 import flare.metadata.state.ModelBucket.Version;
 import flare.model.lifecycle.LifecycleRule;
-import flare.model.lifecycle.LifecycleRule.Expiration;
-import flare.model.lifecycle.LifecycleRule.Filter;
 import flare.model.lifecycle.LifecycleRule.Noncurrent;
 import flare.model.lifecycle.LifecycleRules;
+import flare.model.lifecycle.Lifecycles;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -48,11 +47,11 @@ final class RandomLifecycle {
     }
 
     private LifecycleRules rules() {
-        return new LifecycleRules(List.of(new LifecycleRule(
+        return Lifecycles.of(List.of(new LifecycleRule(
                 "r" + random.nextInt(3),
                 random.nextInt(4) > 0,
-                Filter.prefix(random.nextBoolean() ? "" : "k1"),
-                Optional.of(Expiration.afterDays(1 + random.nextInt(3))),
+                Lifecycles.prefix(random.nextBoolean() ? "" : "k1"),
+                Optional.of(Lifecycles.afterDays(1 + random.nextInt(3))),
                 Optional.of(new Noncurrent(Optional.of(1), Optional.of(1))),
                 random.nextBoolean() ? Optional.of(2) : Optional.empty(),
                 false)));

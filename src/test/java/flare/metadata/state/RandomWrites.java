@@ -30,6 +30,7 @@ import flare.model.WriteCondition;
 import flare.model.layout.ChunkRecord;
 import flare.model.lifecycle.LifecycleRule;
 import flare.model.lifecycle.LifecycleRules;
+import flare.model.lifecycle.Lifecycles;
 import flare.model.replica.Replica;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -54,11 +55,11 @@ final class RandomWrites {
     /** Several keys are prefixes of others, and the last two differ in their UTF-8 and UTF-16 order. */
     static final List<String> KEYS = List.of("a", "a\1", "a/", "a/b", "ab", "\uff5e", "\ud83d\ude00");
 
-    private static final LifecycleRules RULES = new LifecycleRules(List.of(new LifecycleRule(
+    private static final LifecycleRules RULES = Lifecycles.of(List.of(new LifecycleRule(
             "all",
             true,
-            LifecycleRule.Filter.prefix(""),
-            Optional.of(LifecycleRule.Expiration.afterDays(1)),
+            Lifecycles.prefix(""),
+            Optional.of(Lifecycles.afterDays(1)),
             Optional.empty(),
             Optional.empty(),
             false)));
@@ -81,7 +82,7 @@ final class RandomWrites {
         BucketId id = bucket.id();
         switch (random.nextInt(20)) {
             case 0, 1, 2, 3 -> sink.apply(id, put(id, Optional.empty()));
-            case 4, 5 -> sink.apply(id, new Command.DeleteObject(id, key(), WriteCondition.NONE));
+            case 4, 5 -> sink.apply(id, Commands.deleteObject(id, key(), WriteCondition.NONE));
             case 6 -> upload(id);
             case 7 -> anyVersion(source).ifPresent(version -> sink.apply(id, copy(sourceOf(source, version), id)));
             case 8, 9 -> sink.apply(id, configure(bucket));

@@ -34,7 +34,7 @@ final class ReferenceRulesTest extends VersionRulesFixture {
         assertThat(copy.extras().tags()).isEqualTo(source.extras().tags());
         delete();
         assertThat(counts().deadBlobs()).isZero();
-        accept(new Command.DeleteObject(BUCKET, other, WriteCondition.NONE));
+        accept(Commands.deleteObject(BUCKET, other, WriteCondition.NONE));
         assertThat(counts().deadBlobs()).isEqualTo(1);
         reject(Fault.NO_SUCH_KEY, copy(source, other));
     }

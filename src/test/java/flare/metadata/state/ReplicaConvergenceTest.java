@@ -4,6 +4,7 @@ import static flare.metadata.state.RulesFixture.BUCKET;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import flare.metadata.Command;
+import flare.metadata.Commands;
 import flare.metadata.Query;
 import flare.model.ObjectInfo;
 import flare.model.ObjectKey;
@@ -13,6 +14,7 @@ import flare.model.VersionLock.Retention;
 import flare.model.WriteCondition;
 import flare.model.lifecycle.LifecycleRule;
 import flare.model.lifecycle.LifecycleRules;
+import flare.model.lifecycle.Lifecycles;
 import flare.testing.Seed;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -33,11 +35,11 @@ class ReplicaConvergenceTest {
     private static final int STEPS = 200;
 
     /** Lifecycle rules that give the bucket an age index, so that fsck checks the index too. */
-    static final LifecycleRules LIFECYCLE = new LifecycleRules(List.of(new LifecycleRule(
+    static final LifecycleRules LIFECYCLE = Lifecycles.of(List.of(new LifecycleRule(
             "rule",
             true,
-            LifecycleRule.Filter.prefix(""),
-            Optional.of(LifecycleRule.Expiration.afterDays(1)),
+            Lifecycles.prefix(""),
+            Optional.of(Lifecycles.afterDays(1)),
             Optional.empty(),
             Optional.empty(),
             false)));
@@ -88,7 +90,7 @@ class ReplicaConvergenceTest {
         switch (random.nextInt(10)) {
             case 0, 1 -> sent.add(site.accept(site.write(key, 1 + sent.size(), Map.of(), Optional.empty())));
             case 2 -> {
-                site.accept(new Command.DeleteObject(BUCKET, key, WriteCondition.NONE));
+                site.accept(Commands.deleteObject(BUCKET, key, WriteCondition.NONE));
                 sent.add(site.versions().stream()
                         .filter(version -> version.key().equals(key))
                         .findFirst()

@@ -5,6 +5,7 @@ import static flare.metadata.state.RulesFixture.KEY;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import flare.metadata.Command;
+import flare.metadata.Commands;
 import flare.metadata.Query;
 import flare.model.BucketInfo.DocumentKind;
 import flare.model.BucketLock;
@@ -191,8 +192,8 @@ class ReplicatedWritesTest {
     void limitsTheVersionsThatOneEntryRenumbers() throws Exception {
         List<ObjectInfo> late = List.of(there.replicate().write(1), there.write(2));
         here.replicate().pass(Duration.ofSeconds(1));
-        here.applyTogether(Collections.nCopies(
-                Renumbering.MAX_VERSIONS, new Command.DeleteObject(BUCKET, KEY, WriteCondition.NONE)));
+        here.applyTogether(
+                Collections.nCopies(Renumbering.MAX_VERSIONS, Commands.deleteObject(BUCKET, KEY, WriteCondition.NONE)));
         assertThat(here.applyTogether(List.of(here.replicaOf(late.get(0)), here.replicaOf(late.get(1)))))
                 .containsExactly(Fault.SLOW_DOWN);
         here.delete();

@@ -6,6 +6,7 @@ import flare.metadata.ChangeCommand;
 import flare.metadata.Command;
 import flare.metadata.Query;
 import flare.metadata.codec.Envelope;
+import flare.metadata.codec.LogTime;
 import flare.metadata.codec.Outcome;
 import flare.metadata.fsck.Fsck;
 import flare.metadata.state.ReplicatedState.Position;
@@ -70,7 +71,8 @@ final class ReplicationSite extends VersionRulesFixture implements AutoCloseable
                 BUCKET,
                 Purpose.REPLICATION,
                 new Document(new byte[1]),
-                List.of(Destination.replication(target, name, false))));
+                List.of(Destination.replication(target, name, false)),
+                Optional.empty()));
         return this;
     }
 
@@ -123,7 +125,7 @@ final class ReplicationSite extends VersionRulesFixture implements AutoCloseable
         index++;
         List<Envelope> entry =
                 commands.stream().map(command -> new Envelope(0, 0, 0, command)).toList();
-        return state.apply(new Position(TERM, index), now().toEpochMilli(), entry).stream()
+        return state.apply(new Position(TERM, index), LogTime.of(now().toEpochMilli()), entry).stream()
                 .filter(Outcome.Rejected.class::isInstance)
                 .map(outcome -> ((Outcome.Rejected) outcome).fault())
                 .toList();

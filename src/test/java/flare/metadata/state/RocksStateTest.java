@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import flare.metadata.ClusterSettings;
 import flare.metadata.Command;
 import flare.metadata.codec.Envelope;
+import flare.metadata.codec.LogTime;
 import flare.metadata.codec.Outcome;
 import flare.metadata.state.ReplicatedState.Position;
 import java.io.IOException;
@@ -49,7 +50,7 @@ class RocksStateTest {
     void appliesNothingOnceItIsClosed() throws Exception {
         RocksState state = States.open(directory);
         state.close();
-        assertThatThrownBy(() -> state.apply(new Position(1, 1), 1, List.of(FOUND)))
+        assertThatThrownBy(() -> state.apply(new Position(1, 1), LogTime.of(1), List.of(FOUND)))
                 .isInstanceOf(IOException.class)
                 .hasMessage("The metadata store is closed");
         assertThatThrownBy(() -> state.skip(new Position(1, 1)))
@@ -59,7 +60,7 @@ class RocksStateTest {
 
     private static List<Outcome> apply(RocksState state, Position position, List<Envelope> commands) {
         try {
-            return state.apply(position, 1, commands);
+            return state.apply(position, LogTime.of(1), commands);
         } catch (IOException e) {
             throw new AssertionError(e);
         }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import flare.metadata.ClusterSettings;
 import flare.metadata.Command;
 import flare.metadata.codec.Envelope;
+import flare.metadata.codec.LogTime;
 import flare.metadata.codec.Outcome;
 import flare.metadata.state.ReplicatedState.Position;
 import flare.model.BucketId;
@@ -71,7 +72,7 @@ abstract class RulesFixture {
 
     Outcome apply(Envelope envelope) throws Exception {
         index++;
-        return state.apply(new Position(TERM, index), index + passedMillis, List.of(envelope))
+        return state.apply(new Position(TERM, index), LogTime.of(index + passedMillis), List.of(envelope))
                 .get(0);
     }
 

@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import flare.metadata.Command;
+import flare.metadata.Commands;
 import flare.metadata.FeatureLevel;
 import flare.metadata.Query;
 import flare.metadata.codec.Envelope;
+import flare.metadata.codec.LogTime;
 import flare.metadata.codec.Outcome;
 import flare.metadata.state.ReplicatedState.Position;
 import flare.model.BlobId;
@@ -49,7 +51,7 @@ final class SessionRulesTest extends ChunkRulesFixture {
                         Outcome.Rejected.class,
                         rejected -> assertThat(rejected.fault()).isEqualTo(Fault.CONFLICT));
         assertThat(apply(given)).isEqualTo(rejection);
-        assertThat(accept(new Command.DeleteObject(BUCKET, KEY, WriteCondition.NONE))
+        assertThat(accept(Commands.deleteObject(BUCKET, KEY, WriteCondition.NONE))
                         .removed())
                 .isFalse();
 
@@ -87,7 +89,7 @@ final class SessionRulesTest extends ChunkRulesFixture {
         accept(new Command.DropCopy(new ChunkId(blob, 0), NODE_1, OptionalLong.empty()));
         long mark = state.query(new Query.ListSessions()).lowestReadMark();
         long reader = accept(new Command.OpenSession(new UUID(3, 2), Optional.empty()));
-        state.query(new Query.OpenObject(BUCKET, KEY, reader));
+        state.query(new Query.OpenObject(BUCKET, KEY, Optional.empty(), Optional.empty(), reader));
         delete();
         accept(new Command.FreeBlob(blob, 10, TERM));
         assertThat(freed(NODE_1).get(0).index()).isLessThan(mark);
@@ -100,7 +102,7 @@ final class SessionRulesTest extends ChunkRulesFixture {
         List<Instant> stamps = new ArrayList<>();
         for (long stampMillis : new long[] {90_000, 1_000, 2_000, 3_000}) {
             index++;
-            state.apply(new Position(TERM, index), stampMillis, List.of(new Envelope(0, 0, 0, renewal)));
+            state.apply(new Position(TERM, index), LogTime.of(stampMillis), List.of(new Envelope(0, 0, 0, renewal)));
             stamps.add(state.query(new Query.ListSessions()).live().get(0).lastRenewed());
         }
         assertThat(stamps).doesNotHaveDuplicates().isSorted();
@@ -124,7 +126,7 @@ final class SessionRulesTest extends ChunkRulesFixture {
         accept(new Command.OpenSession(new UUID(3, 9), Optional.empty(), above));
         index++;
         Envelope raise = new Envelope(0, 0, 0, new Command.RaiseFeatureLevel(above));
-        assertThatThrownBy(() -> state.apply(new Position(TERM, index), 1, List.of(raise)))
+        assertThatThrownBy(() -> state.apply(new Position(TERM, index), LogTime.of(1), List.of(raise)))
                 .hasMessageContaining("Start a newer version on this node");
     }
 
@@ -133,7 +135,7 @@ final class SessionRulesTest extends ChunkRulesFixture {
         index++;
         List<Outcome> outcomes = state.apply(
                 new Position(TERM, index),
-                1,
+                LogTime.of(1),
                 List.of(
                         new Envelope(0, 0, 0, new Command.OpenSession(new UUID(3, 8), Optional.empty(), 1)),
                         new Envelope(0, 0, 0, new Command.RaiseFeatureLevel(2))));

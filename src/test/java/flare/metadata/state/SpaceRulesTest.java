@@ -8,6 +8,7 @@ import flare.metadata.Commands;
 import flare.metadata.Query;
 import flare.metadata.codec.CommandCheck;
 import flare.metadata.codec.Envelope;
+import flare.metadata.codec.LogTime;
 import flare.metadata.codec.Outcome;
 import flare.metadata.rows.Replica;
 import flare.metadata.state.ReplicatedState.Position;
@@ -82,7 +83,7 @@ final class SpaceRulesTest {
     }
 
     private Outcome apply(Command<?> command) throws Exception {
-        return state.apply(new Position(TERM, ++index), 1_000, List.of(new Envelope(0, 0, 0, command)))
+        return state.apply(new Position(TERM, ++index), LogTime.of(1_000), List.of(new Envelope(0, 0, 0, command)))
                 .get(0);
     }
 
@@ -165,7 +166,7 @@ final class SpaceRulesTest {
     }
 
     private void delete(ObjectKey key) throws Exception {
-        accept(new Command.DeleteObject(BUCKET, key, WriteCondition.NONE));
+        accept(Commands.deleteObject(BUCKET, key, WriteCondition.NONE));
     }
 
     private Query.Space space() {
@@ -218,8 +219,8 @@ final class SpaceRulesTest {
         assertThat(space()).isEqualTo(new Query.Space(true, 500, 43, 0, 0, 0, 0, List.of()));
         delete(KEY);
         assertThat(bucket()).isEqualTo(new Query.BucketSpace(bucket().name(), "", 0, 0, 4, 543, 0, 0, Quota.NONE));
-        accept(new Command.DeleteObject(BUCKET, KEY, Optional.of(last.versionId()), WriteCondition.NONE));
-        accept(new Command.DeleteObject(BUCKET, KEY, Optional.of(VersionId.NULL), WriteCondition.NONE));
+        accept(new Command.DeleteObject(BUCKET, KEY, Optional.of(last.versionId()), WriteCondition.NONE, false));
+        accept(new Command.DeleteObject(BUCKET, KEY, Optional.of(VersionId.NULL), WriteCondition.NONE, false));
         assertThat(space().olderBytes()).isEqualTo(40);
     }
 
@@ -346,8 +347,8 @@ final class SpaceRulesTest {
                         random.nextInt(entry.size() + 1),
                         new Envelope(0, 0, 0, new Command.CountSpace(1 + random.nextInt(6), 1)));
             }
-            model.apply(new Position(1, at), 1_000_000L + at, entry);
-            walked.state().apply(new Position(1, at), 1_000_000L + at, entry);
+            model.apply(new Position(1, at), LogTime.of(1_000_000L + at), entry);
+            walked.state().apply(new Position(1, at), LogTime.of(1_000_000L + at), entry);
             more = !model.space.isCounted();
             assertThat(walked.state().query(new Query.GetSpace()))
                     .as("seed %d after entry %d", seed, at)

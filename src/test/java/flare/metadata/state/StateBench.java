@@ -5,6 +5,7 @@ import flare.metadata.Command;
 import flare.metadata.Commands;
 import flare.metadata.Query;
 import flare.metadata.codec.Envelope;
+import flare.metadata.codec.LogTime;
 import flare.metadata.codec.Outcome;
 import flare.metadata.state.ReplicatedState.Position;
 import flare.model.BucketId;
@@ -49,7 +50,7 @@ public final class StateBench {
         apply(List.of(new Command.InitCluster(new UUID(1, 1), new ClusterSettings(1, 1 << 20, "x"))));
         Command<?> open = new Command.OpenSession(new UUID(1, 2), Optional.empty());
         index++;
-        Outcome opened = state.apply(new Position(1, index), 1, List.of(new Envelope(0, 0, 0, open)))
+        Outcome opened = state.apply(new Position(1, index), LogTime.of(1), List.of(new Envelope(0, 0, 0, open)))
                 .get(0);
         session = (Long) ((Outcome.Accepted) opened).value();
         byte[] inline = new byte[4096];
@@ -57,7 +58,7 @@ public final class StateBench {
         each("apply: put, empty", keys, i -> put(key(i), NONE));
         pages("list, pages of 1,000", "data/");
         pages("list again", "data/");
-        each("apply: delete", keys, i -> new Command.DeleteObject(BUCKET, ObjectKey.of(key(i)), WriteCondition.NONE));
+        each("apply: delete", keys, i -> Commands.deleteObject(BUCKET, ObjectKey.of(key(i)), WriteCondition.NONE));
         each("apply: put, empty, behind the deletes", 2_000, i -> put("zz/" + i, NONE));
         for (int i = 0; i < 5; i++) {
             long start = System.nanoTime();
@@ -93,7 +94,7 @@ public final class StateBench {
         for (Command<?> command : commands) {
             entry.add(new Envelope(session, sequence++, lowest, command));
         }
-        state.apply(new Position(1, index), System.currentTimeMillis(), entry);
+        state.apply(new Position(1, index), LogTime.of(System.currentTimeMillis()), entry);
     }
 
     private static Command<?> put(String key, byte[] inline) {

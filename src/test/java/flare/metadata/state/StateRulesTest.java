@@ -7,6 +7,7 @@ import flare.metadata.Command;
 import flare.metadata.Commands;
 import flare.metadata.Query;
 import flare.metadata.codec.Envelope;
+import flare.metadata.codec.LogTime;
 import flare.metadata.codec.Outcome;
 import flare.metadata.state.ReplicatedState.Position;
 import flare.model.BlobId;
@@ -21,6 +22,7 @@ import flare.model.ObjectKey;
 import flare.model.WriteCondition;
 import flare.model.layout.ChunkRecord;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /** Tests the rules that apply to every log entry, and the basic errors for objects and buckets. */
@@ -46,7 +48,7 @@ final class StateRulesTest extends ChunkRulesFixture {
         index++;
         List<Outcome> outcomes = state.apply(
                 new Position(TERM, index),
-                5_000,
+                LogTime.of(5_000),
                 List.of(
                         new Envelope(0, 0, 0, put(new Command.NewContent.Inline(new byte[1]), 1)),
                         new Envelope(0, 0, 0, new Command.DeleteBucket(new BucketId(77))),
@@ -58,7 +60,7 @@ final class StateRulesTest extends ChunkRulesFixture {
         index++;
         Outcome later = state.apply(
                         new Position(TERM, index),
-                        4_000,
+                        LogTime.of(4_000),
                         List.of(new Envelope(0, 0, 0, put(new Command.NewContent.Inline(new byte[1]), 1))))
                 .get(0);
         assertThat(((ObjectInfo) ((Outcome.Accepted) later).value())
@@ -86,7 +88,7 @@ final class StateRulesTest extends ChunkRulesFixture {
         accept(put(List.of("other", "etag"), List.of("different")));
         reject(
                 Fault.PRECONDITION_FAILED,
-                new Command.DeleteObject(BUCKET, KEY, new WriteCondition(List.of("other"), List.of())));
+                Commands.deleteObject(BUCKET, KEY, new WriteCondition(List.of("other"), List.of())));
     }
 
     @Test
@@ -100,7 +102,7 @@ final class StateRulesTest extends ChunkRulesFixture {
         BucketId newKeys = accept(new Command.CreateBucket(new BucketName("object")));
         assertThat(newKeys).isNotEqualTo(BUCKET);
         reject(Fault.NO_SUCH_BUCKET, put(List.of(), List.of()));
-        reject(Fault.NO_SUCH_BUCKET, new Command.DeleteObject(BUCKET, KEY, WriteCondition.NONE));
+        reject(Fault.NO_SUCH_BUCKET, Commands.deleteObject(BUCKET, KEY, WriteCondition.NONE));
     }
 
     @Test
@@ -125,8 +127,8 @@ final class StateRulesTest extends ChunkRulesFixture {
         accept(put(List.of(), List.of()));
         Outcome again = state.apply(
                         new Position(TERM, index),
-                        1,
-                        List.of(new Envelope(0, 0, 0, new Command.DeleteObject(BUCKET, KEY, WriteCondition.NONE))))
+                        LogTime.of(1),
+                        List.of(new Envelope(0, 0, 0, Commands.deleteObject(BUCKET, KEY, WriteCondition.NONE))))
                 .get(0);
         assertThat(again).isInstanceOf(Outcome.Rejected.class);
         assertThat(state.query(new Query.StatObject(BUCKET, KEY)).key()).isEqualTo(KEY);
@@ -135,10 +137,11 @@ final class StateRulesTest extends ChunkRulesFixture {
     @Test
     void openingAnObjectNeedsALiveSessionAndAClosedStateIsUnavailable() throws Exception {
         accept(put(List.of(), List.of()));
-        assertThat(state.query(new Query.OpenObject(BUCKET, KEY, session)).appliedIndex())
+        assertThat(state.query(new Query.OpenObject(BUCKET, KEY, Optional.empty(), Optional.empty(), session))
+                        .appliedIndex())
                 .isEqualTo(index);
         accept(new Command.CloseSession(session));
-        fails(Fault.UNAVAILABLE, new Query.OpenObject(BUCKET, KEY, session));
+        fails(Fault.UNAVAILABLE, new Query.OpenObject(BUCKET, KEY, Optional.empty(), Optional.empty(), session));
         fails(Fault.NO_SUCH_KEY, new Query.StatObject(BUCKET, ObjectKey.of("none")));
         state.close();
         fails(Fault.UNAVAILABLE, new Query.StatObject(BUCKET, KEY));

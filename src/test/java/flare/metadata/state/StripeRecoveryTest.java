@@ -3,6 +3,7 @@ package flare.metadata.state;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import flare.metadata.Command;
+import flare.metadata.Commands;
 import flare.metadata.FsckRepair;
 import flare.metadata.Query;
 import flare.metadata.fsck.ChunkUsers;
@@ -79,7 +80,7 @@ class StripeRecoveryTest extends StripeRulesFixture {
                 .toList();
         assertThat(state.query(new Query.ListChunks(blobId(), 0, 10))).isEqualTo(expected);
         assertThat(problems()).isNotEmpty().allMatch(problem -> problem.contains(" is in use"));
-        accept(new Command.DeleteObject(BUCKET, KEY, WriteCondition.NONE));
+        accept(Commands.deleteObject(BUCKET, KEY, WriteCondition.NONE));
         accept(new Command.FreeBlob(blobId(), 100, TERM));
         assertThat(problems()).isEmpty();
     }
@@ -101,7 +102,7 @@ class StripeRecoveryTest extends StripeRulesFixture {
         Command.CopySource source = new Command.CopySource(BUCKET, KEY, Optional.empty(), version);
         accept(new Command.CopyPart(
                 upload, 1, source, new ByteRange(410, 20), Optional.empty(), Optional.empty(), List.of()));
-        accept(new Command.DeleteObject(BUCKET, KEY, WriteCondition.NONE));
+        accept(Commands.deleteObject(BUCKET, KEY, WriteCondition.NONE));
 
         IntStream used = IntStream.range(0, 10)
                 .filter(ordinal -> !state.read(rows -> new ChunkUsers(rows, 10).of(Set.of(shard(ordinal))))

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import flare.metadata.ClusterSettings;
 import flare.metadata.Command;
+import flare.metadata.Commands;
 import flare.metadata.FeatureLevel;
 import flare.metadata.Query;
 import flare.metadata.WorkerCursor;
@@ -189,7 +190,7 @@ class StripeRulesTest extends StripeRulesFixture {
     @Test
     void deletedBlobStaysReadableUntilItsShardsAreGoneAndThenLeavesNoRows() throws Exception {
         store(1, 9);
-        accept(new Command.DeleteObject(BUCKET, KEY, WriteCondition.NONE));
+        accept(Commands.deleteObject(BUCKET, KEY, WriteCondition.NONE));
         assertThat(totals()).isEqualTo(Query.StripeCounts.NONE);
         assertThat(state.query(new Query.GetStripe(shard(0)))).isEmpty();
 

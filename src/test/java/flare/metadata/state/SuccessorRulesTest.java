@@ -42,7 +42,7 @@ class SuccessorRulesTest extends StripeRulesFixture {
                 Optional.empty(),
                 WriteCondition.NONE));
         assertThat(replace(first)).isOne();
-        accept(new Command.DeleteObject(BUCKET, KEY, WriteCondition.NONE));
+        accept(Commands.deleteObject(BUCKET, KEY, WriteCondition.NONE));
         assertThat(deadBlobs()).isEmpty();
         assertThat(Fsck.run(state, 1).first()).isEmpty();
 
@@ -52,7 +52,7 @@ class SuccessorRulesTest extends StripeRulesFixture {
         assertThat(deadBlobs()).containsExactly(blobId());
         accept(new Command.FreeBlob(blobId(), 100, TERM));
         assertThat(deadBlobs()).isEmpty();
-        accept(new Command.DeleteObject(BUCKET, COPY, WriteCondition.NONE));
+        accept(Commands.deleteObject(BUCKET, COPY, WriteCondition.NONE));
         assertThat(deadBlobs()).containsExactly(successorId());
         assertThat(Fsck.run(state, 1).first()).isEmpty();
     }
@@ -60,7 +60,7 @@ class SuccessorRulesTest extends StripeRulesFixture {
     @Test
     void unusedSuccessorIsFreedAfterItsPredecessor() throws Exception {
         storeAndAddSuccessor();
-        accept(new Command.DeleteObject(BUCKET, KEY, WriteCondition.NONE));
+        accept(Commands.deleteObject(BUCKET, KEY, WriteCondition.NONE));
         accept(new Command.FreeBlob(blobId(), 1, TERM));
         accept(new Command.FreeBlob(blobId(), 100, TERM));
 

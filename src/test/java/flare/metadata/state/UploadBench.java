@@ -7,6 +7,7 @@ import flare.metadata.Query;
 import flare.metadata.codec.EntryBytes;
 import flare.metadata.codec.EntryCodec;
 import flare.metadata.codec.Envelope;
+import flare.metadata.codec.LogTime;
 import flare.metadata.codec.Outcome;
 import flare.metadata.state.ReplicatedState.Position;
 import flare.model.BlobId;
@@ -93,10 +94,10 @@ public final class UploadBench {
                 WriteCondition.NONE));
         print("copied", start);
         start = System.nanoTime();
-        apply(new Command.DeleteObject(BUCKET, copy, WriteCondition.NONE));
+        apply(Commands.deleteObject(BUCKET, copy, WriteCondition.NONE));
         print("copy deleted", start);
         start = System.nanoTime();
-        apply(new Command.DeleteObject(BUCKET, KEY, WriteCondition.NONE));
+        apply(Commands.deleteObject(BUCKET, KEY, WriteCondition.NONE));
         print("deleted", start);
     }
 
@@ -115,7 +116,7 @@ public final class UploadBench {
 
     private Object apply(Command<?> command) throws Exception {
         index++;
-        Outcome outcome = state.apply(new Position(1, index), 1, List.of(new Envelope(0, 0, 0, command)))
+        Outcome outcome = state.apply(new Position(1, index), LogTime.of(1), List.of(new Envelope(0, 0, 0, command)))
                 .get(0);
         return ((Outcome.Accepted) outcome).value();
     }

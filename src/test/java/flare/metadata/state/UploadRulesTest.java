@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import flare.metadata.ClusterSettings;
 import flare.metadata.Command;
+import flare.metadata.Commands;
 import flare.metadata.Query;
 import flare.metadata.codec.Envelope;
+import flare.metadata.codec.LogTime;
 import flare.metadata.codec.Outcome;
 import flare.metadata.state.ReplicatedState.Position;
 import flare.model.BlobId;
@@ -88,7 +90,7 @@ final class UploadRulesTest {
         ObjectInfo created = accept(complete(upload, one));
         assertThat(created.parts()).isEqualTo(1);
         assertThat(dead()).isEqualTo(2);
-        accept(new Command.DeleteObject(BUCKET, KEY, WriteCondition.NONE));
+        accept(Commands.deleteObject(BUCKET, KEY, WriteCondition.NONE));
         assertThat(dead()).isEqualTo(3);
     }
 
@@ -97,7 +99,7 @@ final class UploadRulesTest {
         UploadRef upload = begin();
         PartInfo one = accept(part(upload, 1, 1));
         ObjectInfo created = accept(complete(upload, one));
-        accept(new Command.DeleteObject(BUCKET, KEY, WriteCondition.NONE));
+        accept(Commands.deleteObject(BUCKET, KEY, WriteCondition.NONE));
         assertThat(accept(complete(upload, one))).isEqualTo(created);
         reject(Fault.NO_SUCH_UPLOAD, part(upload, 2, 2));
         reject(Fault.NO_SUCH_UPLOAD, new Command.AbortUpload(upload));
@@ -242,7 +244,7 @@ final class UploadRulesTest {
 
     private Outcome apply(Command<?> command) throws Exception {
         index++;
-        return state.apply(new Position(TERM, index), nowMillis, List.of(new Envelope(0, 0, 0, command)))
+        return state.apply(new Position(TERM, index), LogTime.of(nowMillis), List.of(new Envelope(0, 0, 0, command)))
                 .get(0);
     }
 }

@@ -7,6 +7,7 @@ import flare.metadata.ClusterSettings;
 import flare.metadata.Command;
 import flare.metadata.Query;
 import flare.metadata.codec.Envelope;
+import flare.metadata.codec.LogTime;
 import flare.metadata.codec.Outcome;
 import flare.metadata.state.ReplicatedState.Position;
 import flare.model.BucketInfo.Document;
@@ -51,7 +52,7 @@ final class UserRulesTest {
     }
 
     private Outcome apply(Command<?> command) throws Exception {
-        return state.apply(new Position(4, ++index), 1_000, List.of(new Envelope(0, 0, 0, command)))
+        return state.apply(new Position(4, ++index), LogTime.of(1_000), List.of(new Envelope(0, 0, 0, command)))
                 .get(0);
     }
 
@@ -271,7 +272,7 @@ final class UserRulesTest {
             all.add(new Envelope(0, 0, 0, new Command.CreateUser(profile(id, "user" + user), Optional.empty())));
         }
         for (int from = 0; from < all.size(); from += 1_000) {
-            state.apply(new Position(4, ++index), 1_000, all.subList(from, from + 1_000));
+            state.apply(new Position(4, ++index), LogTime.of(1_000), all.subList(from, from + 1_000));
         }
         reject(Fault.LIMIT_EXCEEDED, "10000 users", create(ANNA, "anna", "A1"));
         accept(new Command.RemoveUser(new CanonicalId(String.format("%064x", 77))));

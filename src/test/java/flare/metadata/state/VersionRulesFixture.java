@@ -34,11 +34,11 @@ abstract class VersionRulesFixture extends RulesFixture {
     }
 
     Deletion delete() throws Exception {
-        return accept(new Command.DeleteObject(BUCKET, KEY, WriteCondition.NONE));
+        return accept(Commands.deleteObject(BUCKET, KEY, WriteCondition.NONE));
     }
 
     Deletion delete(VersionId version) throws Exception {
-        return accept(new Command.DeleteObject(BUCKET, KEY, Optional.of(version), WriteCondition.NONE));
+        return accept(new Command.DeleteObject(BUCKET, KEY, Optional.of(version), WriteCondition.NONE, false));
     }
 
     static byte[] bytes(String text) {

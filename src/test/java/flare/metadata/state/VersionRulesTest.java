@@ -3,6 +3,7 @@ package flare.metadata.state;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import flare.metadata.Command;
+import flare.metadata.Commands;
 import flare.metadata.Query;
 import flare.model.Deletion;
 import flare.model.Fault;
@@ -104,8 +105,8 @@ final class VersionRulesTest extends VersionRulesFixture {
         accept(put(KEY, "b", new WriteCondition(List.of(), List.of("*"))));
         reject(
                 Fault.PRECONDITION_FAILED,
-                new Command.DeleteObject(BUCKET, KEY, new WriteCondition(List.of("a"), List.of())));
-        accept(new Command.DeleteObject(BUCKET, KEY, new WriteCondition(List.of("b"), List.of())));
+                Commands.deleteObject(BUCKET, KEY, new WriteCondition(List.of("a"), List.of())));
+        accept(Commands.deleteObject(BUCKET, KEY, new WriteCondition(List.of("b"), List.of())));
     }
 
     @Test
@@ -189,7 +190,7 @@ final class VersionRulesTest extends VersionRulesFixture {
             accept(put(ObjectKey.of(key), "x", WriteCondition.NONE));
             accept(put(ObjectKey.of(key), "y", WriteCondition.NONE));
         }
-        accept(new Command.DeleteObject(BUCKET, ObjectKey.of("c/1"), WriteCondition.NONE));
+        accept(Commands.deleteObject(BUCKET, ObjectKey.of("c/1"), WriteCondition.NONE));
         byte[] slash = bytes("/");
         Query.VersionPage first =
                 state.query(new Query.ListVersions(BUCKET, NONE, slash, Query.VersionsMarker.START, 2));

@@ -9,6 +9,7 @@ import flare.metadata.Query;
 import flare.metadata.WorkerCursor;
 import flare.metadata.codec.CommandCheck;
 import flare.metadata.codec.Envelope;
+import flare.metadata.codec.LogTime;
 import flare.metadata.codec.Outcome;
 import flare.metadata.state.ReplicatedState.Position;
 import flare.model.Fault;
@@ -40,7 +41,7 @@ final class WorkerRulesTest {
     }
 
     private Outcome apply(Command<?> command) throws Exception {
-        return state.apply(new Position(TERM, ++index), 1_000, List.of(new Envelope(0, 0, 0, command)))
+        return state.apply(new Position(TERM, ++index), LogTime.of(1_000), List.of(new Envelope(0, 0, 0, command)))
                 .get(0);
     }
 

@@ -25,7 +25,7 @@ class LifecycleRulesTest {
     private static final LifecycleDays DAYS = LifecycleDays.REAL;
     private static final Instant WRITTEN = Instant.parse("2026-01-15T10:30:00Z");
     private static final ObjectKey KEY = ObjectKey.of("logs/a");
-    private static final Filter ALL = Filter.prefix("");
+    private static final Filter ALL = Lifecycles.prefix("");
 
     /** Uses the example from the S3 documentation. */
     @Test
@@ -64,9 +64,9 @@ class LifecycleRulesTest {
     @Test
     void earliestEnabledRuleWins() {
         LifecycleRule off = new LifecycleRule(
-                "off", false, ALL, Optional.of(Expiration.afterDays(1)), Optional.empty(), Optional.empty(), false);
-        LifecycleRules rules = new LifecycleRules(
-                List.of(named("late", expiring(ALL, 9)), named("early", expiring(Filter.prefix("logs/"), 3)), off));
+                "off", false, ALL, Optional.of(Lifecycles.afterDays(1)), Optional.empty(), Optional.empty(), false);
+        LifecycleRules rules = Lifecycles.of(
+                List.of(named("late", expiring(ALL, 9)), named("early", expiring(Lifecycles.prefix("logs/"), 3)), off));
         Due due = rules.ofCurrent(version(), DAYS).orElseThrow();
         assertThat(due.rule().id()).isEqualTo("early");
         assertThat(due.at()).isEqualTo("2026-01-19T00:00:00Z");
@@ -79,7 +79,7 @@ class LifecycleRulesTest {
 
     @Test
     void noncurrentAgeStartsAtSuccessorAndNewestVersionsAreKept() {
-        LifecycleRules rules = new LifecycleRules(List.of(new LifecycleRule(
+        LifecycleRules rules = Lifecycles.of(List.of(new LifecycleRule(
                 "r",
                 true,
                 ALL,
@@ -118,14 +118,14 @@ class LifecycleRulesTest {
                 .isInstanceOf(IllegalArgumentException.class);
         assertThatThrownBy(() -> new Noncurrent(Optional.of(1), Optional.of(Noncurrent.MAX_KEPT + 1)))
                 .isInstanceOf(IllegalArgumentException.class);
-        assertThatThrownBy(() -> new LifecycleRules(List.of(expiring(ALL, 1), expiring(ALL, 2))))
+        assertThatThrownBy(() -> Lifecycles.of(List.of(expiring(ALL, 1), expiring(ALL, 2))))
                 .isInstanceOf(IllegalArgumentException.class);
     }
 
     /** The amount of work does not depend on the age of the bucket. */
     @Test
     void eachRunScansOneDayPerDayCount() {
-        LifecycleRules rules = new LifecycleRules(
+        LifecycleRules rules = Lifecycles.of(
                 List.of(named("a", expiring(ALL, 30)), named("b", expiring(ALL, 7)), named("c", expiring(ALL, 7))));
         Instant midnight = Instant.parse("2026-06-30T00:00:00Z");
         List<Window> windows =
@@ -149,12 +149,12 @@ class LifecycleRulesTest {
             List<LifecycleRule> some = new ArrayList<>();
             for (int i = 0; i <= random.nextInt(3); i++) {
                 Expiration expiration = random.nextBoolean()
-                        ? Expiration.afterDays(1 + random.nextInt(6))
+                        ? Lifecycles.afterDays(1 + random.nextInt(6))
                         : new Expiration(
                                 Optional.empty(), Optional.of(Instant.ofEpochMilli(10L * random.nextInt(30))), false);
                 some.add(named("r" + i, rule(ALL, expiration)));
             }
-            LifecycleRules rules = new LifecycleRules(some);
+            LifecycleRules rules = Lifecycles.of(some);
             Instant midnight = Instant.ofEpochMilli(10L * (1 + random.nextInt(30)));
             Optional<Instant> handled = random.nextInt(4) == 0
                     ? Optional.empty()
@@ -192,7 +192,7 @@ class LifecycleRulesTest {
     }
 
     private static LifecycleRule expiring(Filter filter, int days) {
-        return rule(filter, Expiration.afterDays(days));
+        return rule(filter, Lifecycles.afterDays(days));
     }
 
     private static LifecycleRule rule(Filter filter, Expiration expiration) {
@@ -211,12 +211,10 @@ class LifecycleRulesTest {
     }
 
     private static Optional<Instant> current(LifecycleRule rule, Version version) {
-        return new LifecycleRules(List.of(rule)).ofCurrent(version, DAYS).map(Due::at);
+        return Lifecycles.of(List.of(rule)).ofCurrent(version, DAYS).map(Due::at);
     }
 
     private static Optional<Instant> marker(LifecycleRule rule) {
-        return new LifecycleRules(List.of(rule))
-                .ofExpiredMarker(KEY, WRITTEN, DAYS)
-                .map(Due::at);
+        return Lifecycles.of(List.of(rule)).ofExpiredMarker(KEY, WRITTEN, DAYS).map(Due::at);
     }
 }

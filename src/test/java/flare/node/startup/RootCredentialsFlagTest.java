@@ -18,6 +18,7 @@ import flare.model.user.UserName;
 import flare.model.user.UserProfile;
 import java.net.URI;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
@@ -53,7 +54,7 @@ class RootCredentialsFlagTest {
 
     @Test
     void detectsABucketOfAUser() {
-        await(metadata.submit(new Command.CreateBucket(new BucketName("photos"), ANNA.value())));
+        await(metadata.submit(new Command.CreateBucket(new BucketName("photos"), ANNA.value(), Map.of(), false)));
         assertThat(detectsMissing()).isTrue();
     }
 
@@ -82,7 +83,7 @@ class RootCredentialsFlagTest {
 
     @Test
     void tracesAreIgnoredOnceTheCredentialsAreRemoved() {
-        await(metadata.submit(new Command.CreateBucket(new BucketName("photos"), ANNA.value())));
+        await(metadata.submit(new Command.CreateBucket(new BucketName("photos"), ANNA.value(), Map.of(), false)));
         RootCredentialsFlag.remove(metadata, writes);
         await(writes.whenCommitted());
         assertThat(detectsMissing()).isFalse();

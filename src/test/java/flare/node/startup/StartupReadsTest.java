@@ -13,6 +13,7 @@ import flare.model.BucketName;
 import flare.model.CanonicalId;
 import flare.model.Fault;
 import flare.model.FlareException;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -29,7 +30,8 @@ class StartupReadsTest {
         CredentialTraces traces = new CredentialTraces(failingEveryOtherRead(Fault.UNAVAILABLE), Set.of());
         assertThat(traces.exist()).isFalse();
 
-        metadata.submit(new Command.CreateBucket(new BucketName("photos"), "a".repeat(CanonicalId.LENGTH)))
+        metadata.submit(new Command.CreateBucket(
+                        new BucketName("photos"), "a".repeat(CanonicalId.LENGTH), Map.of(), false))
                 .toCompletableFuture()
                 .join();
         assertThat(traces.exist()).isTrue();

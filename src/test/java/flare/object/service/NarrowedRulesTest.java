@@ -28,6 +28,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -120,7 +121,7 @@ class NarrowedRulesTest {
     void replacesRulesThatCannotBeDecoded() {
         NotificationRules rules = new NotificationRules(List.of(rule("one", "")));
         metadata.execute(new ChangeCommand.SetRules(
-                bucket, Purpose.NOTIFICATION, new Document(new byte[] {'{'}), rules.destinations()));
+                bucket, Purpose.NOTIFICATION, new Document(new byte[] {'{'}), rules.destinations(), Optional.empty()));
         metadata.execute(prepare(rule("one", "")));
         assertThat(metadata.state.query(new ChangeQuery.GetRules(bucket, Purpose.NOTIFICATION)))
                 .map(ChangeQuery.StoredRules::document)

@@ -163,7 +163,7 @@ class ReplicationStatusesTest {
     private void setRules(ReplicationRule... list) {
         ReplicationRules rules = new ReplicationRules(List.of(list));
         metadata.execute(new ChangeCommand.SetRules(
-                bucket, Purpose.REPLICATION, new Document(rules.toXml()), rules.subscriptions()));
+                bucket, Purpose.REPLICATION, new Document(rules.toXml()), rules.subscriptions(), Optional.empty()));
     }
 
     private void put(String... keys) {
@@ -203,7 +203,15 @@ class ReplicationStatusesTest {
 
     private void save(Subscription of, Optional<ChangeCommand.ScanProgress> scan, List<OpenItem> items) {
         ChangeCommand.Progress progress = new ChangeCommand.Progress(
-                of.id(), of.rulesRevision(), of.cursor() + of.backlog().changes(), scan, items, List.of(), "");
+                of.id(),
+                of.rulesRevision(),
+                of.cursor() + of.backlog().changes(),
+                scan,
+                items,
+                List.of(),
+                "",
+                "",
+                false);
         metadata.execute(new ChangeCommand.AdvanceSubscriptions(List.of(progress), StoredMetadata.TERM));
     }
 

@@ -22,6 +22,7 @@ import flare.s3.wire.Owners;
 import flare.s3.wire.RequestInfo;
 import flare.s3.wire.S3Xml;
 import flare.s3.wire.XmlWriter;
+import flare.telemetry.audit.AuditEntry;
 import flare.testing.Seed;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -70,7 +71,8 @@ class S3XmlTest {
                 "GET",
                 target,
                 Headers.of(Map.<String, String>of()),
-                Optional.empty());
+                Optional.empty(),
+                AuditEntry.NONE);
     }
 
     @Test

@@ -2,7 +2,7 @@ package flare.sync.events;
 
 import flare.background.worker.Alarm;
 import flare.metadata.ChangeCommand;
-import flare.metadata.Command;
+import flare.metadata.Commands;
 import flare.metadata.state.StoredMetadata;
 import flare.model.ObjectKey;
 import flare.model.WriteCondition;
@@ -40,7 +40,7 @@ abstract class DeliveryFixture {
     }
 
     void delete(String key) {
-        cluster.execute(new Command.DeleteObject(photos.bucket(), ObjectKey.of(key), WriteCondition.NONE));
+        cluster.execute(Commands.deleteObject(photos.bucket(), ObjectKey.of(key), WriteCondition.NONE));
     }
 
     void trim(SubscriptionId id, long maxBytes) {

@@ -127,7 +127,8 @@ final class DeliverySimulation implements Metadata, AutoCloseable {
 
     void setPrefix(SubscriptionId id, EventFormat format, String prefix) {
         NotificationRules rules = rulesFor(id, format, prefix);
-        execute(new ChangeCommand.SetRules(id.bucket(), Purpose.NOTIFICATION, rules.encode(), rules.destinations()));
+        execute(new ChangeCommand.SetRules(
+                id.bucket(), Purpose.NOTIFICATION, rules.encode(), rules.destinations(), Optional.empty()));
     }
 
     /** Replaces the rules as a client does from feature level 13, or removes them. */

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import flare.metadata.ChangeCommand;
 import flare.metadata.ChangeQuery;
 import flare.metadata.Command;
+import flare.metadata.Commands;
 import flare.model.BucketName;
 import flare.model.ObjectKey;
 import flare.model.WriteCondition;
@@ -239,13 +240,13 @@ class DeliveryWorkerTest extends DeliveryFixture {
     @Test
     void s3RecordsNameTheOwnerEvenAfterTheBucketIsDeleted() {
         SubscriptionId owned = new SubscriptionId(
-                cluster.execute(new Command.CreateBucket(new BucketName("owned"), "anna-id")),
+                cluster.execute(new Command.CreateBucket(new BucketName("owned"), "anna-id", Map.of(), false)),
                 photos.target(),
                 Optional.empty());
         for (SubscriptionId id : List.of(photos, owned)) {
             cluster.setPrefix(id, EventFormat.S3, "");
             cluster.put(id, "a", "e");
-            cluster.execute(new Command.DeleteObject(id.bucket(), ObjectKey.of("a"), WriteCondition.NONE));
+            cluster.execute(Commands.deleteObject(id.bucket(), ObjectKey.of("a"), WriteCondition.NONE));
             cluster.execute(new Command.DeleteBucket(id.bucket()));
             cluster.runAccepting(MOMENT);
         }

@@ -6,6 +6,7 @@ import flare.admin.MetadataReader;
 import flare.admin.events.EventAdministration;
 import flare.metadata.ChangeCommand;
 import flare.metadata.Command;
+import flare.metadata.Commands;
 import flare.metadata.state.StoredMetadata;
 import flare.model.ObjectKey;
 import flare.model.WriteCondition;
@@ -24,7 +25,7 @@ class SkipEventsTest {
         try (DeliverySimulation cluster = new DeliverySimulation(directory.resolve("state"))) {
             SubscriptionId deleted = cluster.subscribe("photos", "hook");
             cluster.put(deleted, "a", "old");
-            cluster.execute(new Command.DeleteObject(deleted.bucket(), ObjectKey.of("a"), WriteCondition.NONE));
+            cluster.execute(Commands.deleteObject(deleted.bucket(), ObjectKey.of("a"), WriteCondition.NONE));
             cluster.execute(new Command.DeleteBucket(deleted.bucket()));
             cluster.execute(new ChangeCommand.TrimChanges(deleted.bucket(), 10, 0, StoredMetadata.TERM));
             SubscriptionId current = cluster.subscribe("photos", "hook");

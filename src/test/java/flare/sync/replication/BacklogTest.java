@@ -70,7 +70,11 @@ class BacklogTest {
                         Set.of(new BucketPair(NAME, NAME))),
                 false));
         stored.execute(new ChangeCommand.SetRules(
-                bucket, Purpose.REPLICATION, new BucketInfo.Document(RULES.toXml()), RULES.subscriptions()));
+                bucket,
+                Purpose.REPLICATION,
+                new BucketInfo.Document(RULES.toXml()),
+                RULES.subscriptions(),
+                Optional.empty()));
     }
 
     @AfterEach
@@ -191,7 +195,9 @@ class BacklogTest {
                         Optional.empty(),
                         List.of(),
                         List.of(),
-                        "")),
+                        "",
+                        "",
+                        false)),
                 StoredMetadata.TERM));
         assertThat(hold.applies(due, midnight, stored.now)).isFalse();
     }

@@ -10,6 +10,7 @@ import flare.model.NodeId;
 import flare.model.NodeState;
 import flare.model.layout.ChunkRecord;
 import flare.placement.Candidate;
+import flare.placement.Candidates;
 import flare.placement.FakePlacement;
 import flare.placement.Placement;
 import flare.placement.PlacementActor;
@@ -142,7 +143,7 @@ class EvacuationTest {
                 Strategy.ROUND_ROBIN, new SlowNodeTracker("writes", () -> world.nowNanos, NodeId::toString)));
         List<Candidate> candidates = world.blockingMetadata.read(new Query.ListNodes()).stream()
                 .map(Query.NodeUsage::node)
-                .map(node -> new Candidate(node.id(), node.zone(), 1, node.state() == NodeState.ACTIVE))
+                .map(node -> Candidates.of(node.id(), node.zone(), 1, node.state() == NodeState.ACTIVE))
                 .toList();
         actor.run(new PlacementActor.CandidatesChanged(candidates));
         return (FakePlacement) (chunk, copies, barred) -> {

@@ -91,7 +91,8 @@ class HungSourceTest {
 
     /** @param peer a node in the same process, from which this node pulls without a connection */
     private LocalDataNode node(Path directory, Optional<LocalDataNode> peer) {
-        FileChunkStore store = FileChunkStore.open(directory, Optional.empty(), settings, Clock.systemUTC());
+        FileChunkStore store =
+                FileChunkStore.open(directory, Optional.empty(), Optional.empty(), settings, Clock.systemUTC());
         store.adoptCluster(CLUSTER);
         return new LocalDataNode(
                 store,

@@ -16,7 +16,7 @@ import flare.model.layout.ChunkRecord;
 import flare.model.layout.Coding;
 import flare.model.layout.CodingPolicy;
 import flare.model.layout.FailureDomain;
-import flare.placement.Candidate;
+import flare.placement.Candidates;
 import flare.placement.FakePlacement;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -45,7 +45,7 @@ class ShardHealTest {
                 FakePlacement.over(() -> world.blockingMetadata.read(new Query.ListNodes()).stream()
                         .map(Query.NodeUsage::node)
                         .filter(node -> node.state() == NodeState.ACTIVE)
-                        .map(node -> new Candidate(
+                        .map(node -> Candidates.of(
                                 node.id(),
                                 "" + zones.charAt(node.id().value() - 1),
                                 1,

@@ -9,6 +9,7 @@ import flare.metadata.ChangeCommand;
 import flare.metadata.ChangeQuery;
 import flare.metadata.ClusterSettings;
 import flare.metadata.Command;
+import flare.metadata.Commands;
 import flare.metadata.InMemoryMetadata;
 import flare.metadata.Query;
 import flare.model.BucketId;
@@ -250,7 +251,7 @@ class ChangeReadersTest {
     private void write(int count) {
         for (int i = 0; i < count; i++) {
             String key = Integer.toString(written.size());
-            get(metadata.submit(new Command.DeleteObject(bucket.id(), ObjectKey.of(key), WriteCondition.NONE)));
+            get(metadata.submit(Commands.deleteObject(bucket.id(), ObjectKey.of(key), WriteCondition.NONE)));
             written.add(key);
             poller.wake();
         }
