@@ -44,9 +44,7 @@ public interface DataNode extends CopyProvider {
     Sink<ByteString, CompletionStage<CopyReceipt>> put(ChunkId chunk, long length);
 
     /** Stores a copy that is already in memory. Implementations may avoid running a stream for it. */
-    default CompletionStage<CopyReceipt> put(ChunkId chunk, ByteString whole, Materializer materializer) {
-        return Source.single(whole).runWith(put(chunk, whole.size()), materializer);
-    }
+    CompletionStage<CopyReceipt> put(ChunkId chunk, ByteString whole, Materializer materializer);
 
     /** Verifies every byte of the copy on the node, without transferring the data. */
     CompletionStage<CopyReceipt> verify(ChunkId chunk);

@@ -10,9 +10,7 @@ public interface DataNodes {
     Optional<DataNode> find(NodeId node);
 
     /** Returns true if the node belongs to the cluster. This includes LOST nodes, whose copies are still recorded. */
-    default boolean isMember(NodeId node) {
-        return find(node).isPresent();
-    }
+    boolean isMember(NodeId node);
 
     /** Returns true if the node runs in this process, so that reading from it needs no network. */
     boolean isLocal(NodeId node);

@@ -5,9 +5,17 @@ import flare.telemetry.SyncTimes;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.Done;
+import org.apache.pekko.stream.Materializer;
+import org.apache.pekko.stream.javadsl.Source;
+import org.apache.pekko.util.ByteString;
 
-/** A base for test doubles that refuses the operations that few tests need. */
+/** A base for test doubles that streams every upload, and refuses the operations that few tests need. */
 public interface BasicDataNode extends DataNode {
+
+    @Override
+    default CompletionStage<CopyReceipt> put(ChunkId chunk, ByteString whole, Materializer materializer) {
+        return Source.single(whole).runWith(put(chunk, whole.size()), materializer);
+    }
 
     @Override
     default CompletionStage<CopyReceipt> reconstruct(ChunkId shard, ReconstructRequest request) {

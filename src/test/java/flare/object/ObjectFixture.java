@@ -276,6 +276,11 @@ public final class ObjectFixture implements AutoCloseable {
 
     private final class Nodes implements DataNodes {
         @Override
+        public boolean isMember(NodeId node) {
+            return find(node).isPresent();
+        }
+
+        @Override
         public Optional<DataNode> find(NodeId node) {
             return removed.contains(node) ? Optional.empty() : Optional.of(nodes.get(node.value() - 1));
         }

@@ -59,9 +59,7 @@ public interface IndexRows extends AutoCloseable {
         IndexRows open() throws IOException;
 
         /** Opens the stored rows without writing to the disk. The caller must not change them. */
-        default IndexRows openReadOnly() throws IOException {
-            return open();
-        }
+        IndexRows openReadOnly() throws IOException;
 
         /** Deletes the stored rows, so that the next {@link #open} returns an empty index. */
         void discard() throws IOException;

@@ -62,12 +62,10 @@ final class ChunkSource extends GraphStage<SourceShape<ByteString>> {
         byte[] read(int firstBlock, int blocks);
 
         /** Enables {@link #readIfCached}, provided that the copy is in the page cache from the given block on. */
-        default void checkCache(int firstBlock) {}
+        void checkCache(int firstBlock);
 
         /** Returns the blocks if they can be read without waiting for the disk. Never blocks or fails. */
-        default Optional<byte[]> readIfCached(int firstBlock, int blocks) {
-            return Optional.empty();
-        }
+        Optional<byte[]> readIfCached(int firstBlock, int blocks);
 
         void close();
     }

@@ -31,9 +31,7 @@ interface Peers extends CommandLog, Closeable {
     List<String> notReadyReasons();
 
     /** Returns true once this process has added the peers that its disks allow. */
-    default boolean hasSettled() {
-        return true;
-    }
+    boolean hasSettled();
 
     @Override
     default CompletionStage<Committed> propose(List<EncodedEnvelope> commands) {

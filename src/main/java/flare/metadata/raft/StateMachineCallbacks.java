@@ -39,13 +39,13 @@ interface StateMachineCallbacks {
     void leaderChanged(RaftPeerId leader);
 
     /** Called when a configuration is applied, before its log entry can be purged. An error stops the peer. */
-    default void configurationApplied(LogEntryProto entry) throws IOException {}
+    void configurationApplied(LogEntryProto entry) throws IOException;
 
     /** Called after a change of the state or the leadership, except for a plain session renewal. */
-    default void changed() {}
+    void changed();
 
     /** Called after an entry has updated a change log, a subscription or a target. */
-    default void changeLogUpdated() {}
+    void changeLogUpdated();
 
     /** Returns the {@link ProposerId} of each current voter. */
     List<Long> voters();
@@ -59,7 +59,5 @@ interface StateMachineCallbacks {
     /** Called when the state can no longer be trusted. */
     void failed(Throwable cause);
 
-    default boolean isStopping() {
-        return false;
-    }
+    boolean isStopping();
 }

@@ -17,9 +17,7 @@ public interface Source {
     Content open(String key, Version version);
 
     /** Like {@link #open}, for a caller that needs only the properties and the part sizes. */
-    default Content inspect(String key, Version version) {
-        return open(key, version);
-    }
+    Content inspect(String key, Version version);
 
     /** Reads the tags and the lock, for a version whose listing does not show them. */
     TagsAndLock readTagsAndLock(String key, Version version);

@@ -37,6 +37,11 @@ public final class ForgetfulRows implements IndexRows.Source {
     }
 
     @Override
+    public IndexRows openReadOnly() {
+        return open();
+    }
+
+    @Override
     public synchronized IndexRows open() {
         failing = false;
         for (SortedMap<byte[], byte @Nullable []> batch : unflushed.subList(0, random.nextInt(unflushed.size() + 1))) {

@@ -165,6 +165,14 @@ final class ChunkStoreBench {
                     ChunkReader.open(new LocalDisk(), layout.file(id(chunk)), StoreFixture.CLUSTER, id(chunk));
             return new ChunkSource.OpenCopy() {
                 @Override
+                public Optional<byte[]> readIfCached(int firstBlock, int blocks) {
+                    return Optional.empty();
+                }
+
+                @Override
+                public void checkCache(int firstBlock) {}
+
+                @Override
                 public byte[] read(int firstBlock, int blocks) {
                     try {
                         return reader.read(firstBlock, blocks);

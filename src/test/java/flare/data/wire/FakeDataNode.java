@@ -1,6 +1,7 @@
 package flare.data.wire;
 
 import flare.chunk.BlockCrcs;
+import flare.data.BasicDataNode;
 import flare.data.DataNode;
 import flare.data.DataNodeException;
 import flare.data.DataNodeException.Kind;
@@ -26,7 +27,7 @@ import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
 
 /** An in-memory data node that counts calls and open transfers. */
-final class FakeDataNode implements DataNode {
+final class FakeDataNode implements BasicDataNode {
 
     static final SyncTimes SYNCS = new SyncTimes(1_000_000, 2_000_000, 50, "ext4");
 

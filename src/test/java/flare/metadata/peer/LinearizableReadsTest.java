@@ -68,6 +68,11 @@ class LinearizableReadsTest {
     private record Changing(OpenPeer choose, OpenPeer serving) implements Peers {
 
         @Override
+        public boolean hasSettled() {
+            return true;
+        }
+
+        @Override
         public String process() {
             return "a";
         }

@@ -12,6 +12,7 @@ import java.time.Clock;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.junit.jupiter.api.Test;
@@ -31,6 +32,20 @@ class LogFailureTest {
                 new LogClock(0, Clock.systemUTC(), System::nanoTime),
                 new SnapshotPace(Long.MAX_VALUE, Long.MAX_VALUE, System::nanoTime),
                 new StateMachineCallbacks() {
+                    @Override
+                    public boolean isStopping() {
+                        return false;
+                    }
+
+                    @Override
+                    public void changeLogUpdated() {}
+
+                    @Override
+                    public void changed() {}
+
+                    @Override
+                    public void configurationApplied(LogEntryProto entry) {}
+
                     @Override
                     public void beforeLogSync() {}
 

@@ -79,6 +79,11 @@ class UnlistedKeyTest {
 
     private record HidingSource(List<Version> oldestFirst) implements Source {
         @Override
+        public Content inspect(String key, Version version) {
+            return open(key, version);
+        }
+
+        @Override
         public Iterator<KeyVersions> list() {
             return Collections.emptyIterator();
         }

@@ -42,6 +42,11 @@ class CopyVerifierTest {
     private CopyVerifier verifier(int perNode, Duration limit) {
         DataNodes found = new DataNodes() {
             @Override
+            public boolean isMember(NodeId node) {
+                return find(node).isPresent();
+            }
+
+            @Override
             public Optional<DataNode> find(NodeId node) {
                 return Optional.ofNullable(nodes.get(node));
             }
