@@ -239,7 +239,7 @@ final class ApiRole {
                 new BrowserLogins(providers, users),
                 new SessionIssuer(users, Clock.systemUTC()),
                 admin,
-                backups.map(doctor::with).orElse(doctor).with(new FailedReadsCheck(objects::findUnreadableChunk)),
+                backups.map(doctor::with).orElse(doctor).with(FailedReadsCheck.create(objects::findUnreadableChunk)),
                 () -> Redundancy.of(nodes, metadata),
                 opened::hasInitialLevel,
                 refreshNodes,

@@ -105,7 +105,7 @@ final class DoctorFactory {
     private static Optional<Check> listedDisks(DataRole data, Supplier<CompletionStage<Set<UUID>>> removedNodes) {
         return data.listedDisks().isEmpty()
                 ? Optional.empty()
-                : Optional.of(new ListedDisksCheck(
+                : Optional.of(ListedDisksCheck.create(
                         () -> data.listedDisks().stream()
                                 .map(DoctorFactory::listedDisk)
                                 .toList(),
@@ -169,14 +169,14 @@ final class DoctorFactory {
                         .toList(),
                 settings.object().writeQuorum(),
                 Clock.systemUTC()));
-        checks.add(new CodingCheck(services.metadata(), services.nodeMap()::nodes));
-        checks.add(new EncryptionKeyCheck(services.keys()));
-        services.providers().all().forEach(provider -> checks.add(new ProviderCheck(provider)));
+        checks.add(CodingCheck.create(services.metadata(), services.nodeMap()::nodes));
+        checks.add(EncryptionKeyCheck.create(services.keys()));
+        services.providers().all().forEach(provider -> checks.add(ProviderCheck.create(provider)));
         if (!settings.oidc().providers().isEmpty()) {
             checks.add(new ProviderMappingCheck(settings.oidc(), services.users()));
             checks.add(new RemovedUsersCheck(
                     services.metadata(), settings.oidc().providers().keySet()));
-            checks.add(new ProviderNameCheck(settings.oidc(), services.users()));
+            checks.add(ProviderNameCheck.create(settings.oidc(), services.users()));
         }
         if (settings.s3().minioApi()
                 || MinioBehavior.withCredentials(settings.s3(), true).has(MinioBehavior.Rule.SESSION_POLICIES)) {
@@ -214,14 +214,14 @@ final class DoctorFactory {
             Supplier<List<CheckedDirectory>> directories,
             ProcessStatus process) {
         List<Check> checks = new ArrayList<>();
-        checks.add(new ReadyCheck(process::notReadyReasons));
+        checks.add(ReadyCheck.create(process::notReadyReasons));
         checks.add(new DiskCheck(directories, system.dispatchers().lookup(DispatcherSelector.blocking())));
-        checks.add(new InodeCheck(directories, system.dispatchers().lookup(DispatcherSelector.blocking())));
+        checks.add(InodeCheck.create(directories, system.dispatchers().lookup(DispatcherSelector.blocking())));
         checks.add(new OpenFilesCheck(SELF, neededFiles(settings)));
         checks.add(secret.copies()
-                .<Check>map(SecretCopiesCheck::new)
+                .map(SecretCopiesCheck::create)
                 .orElseGet(() -> new SecretCheck(secret.secret(), secret.file())));
-        tls.certificate().ifPresent(used -> checks.add(new NodeCertificateCheck(used::state, Clock.systemUTC())));
+        tls.certificate().ifPresent(used -> checks.add(NodeCertificateCheck.create(used::state, Clock.systemUTC())));
         return checks;
     }
 

@@ -1,5 +1,6 @@
 package flare.node;
 
+import flare.admin.doctor.Check;
 import flare.admin.doctor.ReplicationCheck;
 import flare.admin.replication.ReplicationAdministration;
 import flare.admin.replication.Selector;
@@ -43,9 +44,9 @@ final class ReplicationFactory {
         return administration;
     }
 
-    ReplicationCheck createCheck() {
+    Check createCheck() {
         Executor blocking = dependencies.store().system().dispatchers().lookup(DispatcherSelector.blocking());
-        return new ReplicationCheck(
+        return ReplicationCheck.create(
                 () -> CompletableFuture.supplyAsync(() -> administration().status(Selector.ALL), blocking));
     }
 }

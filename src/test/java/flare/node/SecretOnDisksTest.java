@@ -196,7 +196,7 @@ class SecretOnDisksTest {
     }
 
     private static List<Finding> findings(ClusterSecretCopies copies) {
-        return new SecretCopiesCheck(copies).run().toCompletableFuture().join();
+        return SecretCopiesCheck.create(copies).run().toCompletableFuture().join();
     }
 
     private void assertEverywhere(ClusterSecretCopies copies, String text) {

@@ -8,39 +8,31 @@ import flare.model.layout.CodingPolicy;
 import flare.model.layout.FailureDomain;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /** Checks that new objects get full stripes and that stored stripes are complete. Silent in a cluster without either. */
-public final class CodingCheck implements Check {
+public final class CodingCheck {
 
     private static final String NAME = "coding";
     private static final String NEW_OBJECTS = "new objects";
     private static final String STORED = "stored stripes";
 
-    private final Metadata metadata;
-    private final Supplier<List<NodeView>> nodes;
+    private CodingCheck() {}
 
-    public CodingCheck(Metadata metadata, Supplier<List<NodeView>> nodes) {
-        this.metadata = metadata;
-        this.nodes = nodes;
-    }
-
-    @Override
-    public String name() {
-        return NAME;
-    }
-
-    @Override
-    public CompletionStage<List<Finding>> run() {
-        return metadata.read(new Query.GetCluster())
-                .thenCombine(
-                        metadata.read(new Query.GetStripeCounts()),
-                        (cluster, stripes) -> findings(
-                                cluster.map(state -> state.settings().coding()).orElse(CodingPolicy.OFF),
-                                stripes,
-                                nodes.get().stream().filter(NodeView::usable).toList()));
+    public static Check create(Metadata metadata, Supplier<List<NodeView>> nodes) {
+        return Check.of(
+                NAME,
+                () -> metadata.read(new Query.GetCluster())
+                        .thenCombine(
+                                metadata.read(new Query.GetStripeCounts()),
+                                (cluster, stripes) -> findings(
+                                        cluster.map(state -> state.settings().coding())
+                                                .orElse(CodingPolicy.OFF),
+                                        stripes,
+                                        nodes.get().stream()
+                                                .filter(NodeView::usable)
+                                                .toList())));
     }
 
     static List<Finding> findings(CodingPolicy policy, Query.StripeCounts stripes, List<NodeView> usable) {

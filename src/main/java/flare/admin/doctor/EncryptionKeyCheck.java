@@ -5,27 +5,16 @@ import flare.object.EncryptionKeys.State;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletionStage;
 
 /** Checks that this process has the encryption key file, and that the file is not on a disk with encrypted data. */
-public final class EncryptionKeyCheck implements Check {
+public final class EncryptionKeyCheck {
 
     private static final String NAME = "encryption key";
 
-    private final EncryptionKeys keys;
+    private EncryptionKeyCheck() {}
 
-    public EncryptionKeyCheck(EncryptionKeys keys) {
-        this.keys = keys;
-    }
-
-    @Override
-    public String name() {
-        return NAME;
-    }
-
-    @Override
-    public CompletionStage<List<Finding>> run() {
-        return keys.state().thenApply(EncryptionKeyCheck::of);
+    public static Check create(EncryptionKeys keys) {
+        return Check.of(NAME, () -> keys.state().thenApply(EncryptionKeyCheck::of));
     }
 
     /**

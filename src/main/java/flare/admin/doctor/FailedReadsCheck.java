@@ -7,24 +7,18 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
 /** Reports data that a download could not read, until that data is readable or deleted. */
-public final class FailedReadsCheck implements Check {
+public final class FailedReadsCheck {
 
-    /** The name of the finding. It differs from {@link #name}, under which the doctor reports an incomplete check. */
+    /** The name of the finding. It differs from the name of the check, under which the doctor reports an incomplete check. */
     static final String UNREADABLE = "unreadable data";
 
-    private final Supplier<CompletionStage<Optional<ChunkId>>> findUnreadable;
+    private FailedReadsCheck() {}
 
-    public FailedReadsCheck(Supplier<CompletionStage<Optional<ChunkId>>> findUnreadable) {
-        this.findUnreadable = findUnreadable;
+    public static Check create(Supplier<CompletionStage<Optional<ChunkId>>> findUnreadable) {
+        return Check.of("failed downloads", () -> run(findUnreadable));
     }
 
-    @Override
-    public String name() {
-        return "failed downloads";
-    }
-
-    @Override
-    public CompletionStage<List<Finding>> run() {
+    private static CompletionStage<List<Finding>> run(Supplier<CompletionStage<Optional<ChunkId>>> findUnreadable) {
         return findUnreadable
                 .get()
                 .thenApply(found -> found.stream()

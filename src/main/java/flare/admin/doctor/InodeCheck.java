@@ -9,26 +9,18 @@ import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
 /** Reports the disks of this process that are running out of inodes. */
-public final class InodeCheck implements Check {
+public final class InodeCheck {
 
     private static final String NAME = "inodes";
 
-    private final Supplier<List<CheckedDirectory>> directories;
-    private final Executor executor;
+    private InodeCheck() {}
 
     /** @param executor an executor whose threads may block */
-    public InodeCheck(Supplier<List<CheckedDirectory>> directories, Executor executor) {
-        this.directories = directories;
-        this.executor = executor;
+    public static Check create(Supplier<List<CheckedDirectory>> directories, Executor executor) {
+        return Check.of(NAME, () -> run(directories, executor));
     }
 
-    @Override
-    public String name() {
-        return NAME;
-    }
-
-    @Override
-    public CompletionStage<List<Finding>> run() {
+    private static CompletionStage<List<Finding>> run(Supplier<List<CheckedDirectory>> directories, Executor executor) {
         return CompletableFuture.supplyAsync(
                 () -> directories.get().stream()
                         .flatMap(checked ->

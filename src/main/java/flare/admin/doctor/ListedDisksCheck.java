@@ -9,7 +9,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
 /** Reports the directories in {@code flare.disks} that are out of service or are not separate disks. */
-public final class ListedDisksCheck implements Check {
+public final class ListedDisksCheck {
 
     private static final String NAME = "disks";
 
@@ -19,21 +19,14 @@ public final class ListedDisksCheck implements Check {
      */
     public record Disk(Path path, Optional<UUID> node, String volume, boolean rootVolume, Optional<String> failure) {}
 
-    private final Supplier<List<Disk>> disks;
-    private final Supplier<CompletionStage<Set<UUID>>> removedNodes;
+    private ListedDisksCheck() {}
 
-    public ListedDisksCheck(Supplier<List<Disk>> disks, Supplier<CompletionStage<Set<UUID>>> removedNodes) {
-        this.disks = disks;
-        this.removedNodes = removedNodes;
+    public static Check create(Supplier<List<Disk>> disks, Supplier<CompletionStage<Set<UUID>>> removedNodes) {
+        return Check.of(NAME, () -> run(disks, removedNodes));
     }
 
-    @Override
-    public String name() {
-        return NAME;
-    }
-
-    @Override
-    public CompletionStage<List<Finding>> run() {
+    private static CompletionStage<List<Finding>> run(
+            Supplier<List<Disk>> disks, Supplier<CompletionStage<Set<UUID>>> removedNodes) {
         List<Disk> all = disks.get();
         // Failed disks may be the reason why the metadata is unavailable, so report them without it.
         return removedNodes

@@ -6,37 +6,23 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
 /** Checks this process's node certificate. Once the certificate expires, other nodes reject the process. */
-public final class NodeCertificateCheck implements Check {
+public final class NodeCertificateCheck {
 
     private static final String NAME = "node certificate";
     private static final String RENEW =
             "Replace the files in flare.nodes-tls with a new certificate. No restart is needed";
     private static final Duration WARN_BEFORE_EXPIRY = Duration.ofDays(7);
 
-    private final Supplier<State> state;
-    private final Clock clock;
+    private NodeCertificateCheck() {}
 
-    public NodeCertificateCheck(Supplier<State> state, Clock clock) {
-        this.state = state;
-        this.clock = clock;
+    public static Check create(Supplier<State> state, Clock clock) {
+        return Check.of(NAME, () -> CompletableFuture.completedFuture(List.of(evaluate(state.get(), clock.instant()))));
     }
 
-    @Override
-    public String name() {
-        return NAME;
-    }
-
-    @Override
-    public CompletionStage<List<Finding>> run() {
-        return CompletableFuture.completedFuture(List.of(evaluate(state.get())));
-    }
-
-    private Finding evaluate(State certificate) {
-        Instant now = clock.instant();
+    private static Finding evaluate(State certificate, Instant now) {
         if (now.isAfter(certificate.notAfter())) {
             return Finding.fail(
                     NAME,

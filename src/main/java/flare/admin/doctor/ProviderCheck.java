@@ -6,27 +6,23 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 
 /** Checks that this process can load the discovery document and the signing keys of an OpenID Connect provider. */
-public final class ProviderCheck implements Check {
+public final class ProviderCheck {
 
-    private final Provider provider;
+    private static final String NAME = "identity provider";
 
-    public ProviderCheck(Provider provider) {
-        this.provider = provider;
+    private ProviderCheck() {}
+
+    public static Check create(Provider provider) {
+        return Check.of(NAME, () -> run(provider));
     }
 
-    @Override
-    public String name() {
-        return "identity provider";
-    }
-
-    @Override
-    public CompletionStage<List<Finding>> run() {
+    private static CompletionStage<List<Finding>> run(Provider provider) {
         return provider.probe()
                 .handle((keys, failure) -> List.of(
                         failure == null
-                                ? Finding.ok(name(), provider.name(), provider.issuer() + ", signing keys: " + keys)
+                                ? Finding.ok(NAME, provider.name(), provider.issuer() + ", signing keys: " + keys)
                                 : Finding.fail(
-                                        name(),
+                                        NAME,
                                         provider.name(),
                                         String.valueOf(
                                                 FlareException.unwrap(failure).getMessage()),

@@ -10,17 +10,15 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /** Finds local users that an operator has probably created for a person who had not logged in through a provider yet. */
-public final class ProviderNameCheck implements Check {
+public final class ProviderNameCheck {
 
     private static final String NAME = "user names";
     private static final int PAGE_SIZE = 100;
 
-    private final OidcSettings settings;
-    private final UserService users;
+    private ProviderNameCheck() {}
 
-    public ProviderNameCheck(OidcSettings settings, UserService users) {
-        this.settings = settings;
-        this.users = users;
+    public static Check create(OidcSettings settings, UserService users) {
+        return Check.of(NAME, () -> run(settings, users));
     }
 
     public static boolean isLocalWithoutCredentials(UserInfo user) {
@@ -43,13 +41,7 @@ public final class ProviderNameCheck implements Check {
                                 + " Then remove the local user and its declaration"));
     }
 
-    @Override
-    public String name() {
-        return NAME;
-    }
-
-    @Override
-    public CompletionStage<List<Finding>> run() {
+    private static CompletionStage<List<Finding>> run(OidcSettings settings, UserService users) {
         List<Finding> found = new ArrayList<>();
         return users.forEach(PAGE_SIZE, user -> {
                     if (isLocalWithoutCredentials(user)) {

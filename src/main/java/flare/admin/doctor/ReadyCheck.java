@@ -5,28 +5,20 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
 /** Reports the readiness of this process. */
-public final class ReadyCheck implements Check {
+public final class ReadyCheck {
 
     private static final String NAME = "ready";
 
-    private final Supplier<CompletionStage<List<String>>> notReadyReasons;
+    private ReadyCheck() {}
 
-    public ReadyCheck(Supplier<CompletionStage<List<String>>> notReadyReasons) {
-        this.notReadyReasons = notReadyReasons;
-    }
-
-    @Override
-    public String name() {
-        return NAME;
-    }
-
-    @Override
-    public CompletionStage<List<Finding>> run() {
-        return notReadyReasons
-                .get()
-                .thenApply(reasons -> reasons.isEmpty()
-                        ? List.of(Finding.ok(NAME, "this process", "yes"))
-                        : reasons.stream().map(ReadyCheck::notReady).toList());
+    public static Check create(Supplier<CompletionStage<List<String>>> notReadyReasons) {
+        return Check.of(
+                NAME,
+                () -> notReadyReasons
+                        .get()
+                        .thenApply(reasons -> reasons.isEmpty()
+                                ? List.of(Finding.ok(NAME, "this process", "yes"))
+                                : reasons.stream().map(ReadyCheck::notReady).toList()));
     }
 
     static Finding notReady(String reason) {

@@ -1,32 +1,23 @@
 package flare.admin.doctor;
 
 import flare.admin.json.ReplicationReport;
-import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
 /** Checks that each replicated bucket keeps up with its destination. It sends no request to a target. */
-public final class ReplicationCheck implements Check {
+public final class ReplicationCheck {
 
     private static final String NAME = "replication";
 
-    private final Supplier<CompletionStage<ReplicationReport>> status;
+    private ReplicationCheck() {}
 
-    public ReplicationCheck(Supplier<CompletionStage<ReplicationReport>> status) {
-        this.status = status;
-    }
-
-    @Override
-    public String name() {
-        return NAME;
-    }
-
-    @Override
-    public CompletionStage<List<Finding>> run() {
-        return status.get()
-                .thenApply(report -> report.destinations().stream()
-                        .map(ReplicationCheck::evaluate)
-                        .toList());
+    public static Check create(Supplier<CompletionStage<ReplicationReport>> status) {
+        return Check.of(
+                NAME,
+                () -> status.get()
+                        .thenApply(report -> report.destinations().stream()
+                                .map(ReplicationCheck::evaluate)
+                                .toList()));
     }
 
     private static Finding evaluate(ReplicationReport.Entry entry) {

@@ -300,7 +300,7 @@ class DeclaredIdentityTest {
                 users."ci@k8s".keys = [{ access-key = k, secret-key = ${SECRET} }]""";
 
         assertThat(apply(declaration).warnings()).singleElement().asString().contains("carl@k8s is a local user");
-        assertThat(new ProviderNameCheck(oidc, users())
+        assertThat(ProviderNameCheck.create(oidc, users())
                         .run()
                         .toCompletableFuture()
                         .join())

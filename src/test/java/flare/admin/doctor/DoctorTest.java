@@ -13,7 +13,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
 class DoctorTest {
@@ -21,13 +20,6 @@ class DoctorTest {
     private static final Duration LIMIT = Duration.ofMillis(100);
 
     private final List<CompletableFuture<List<Finding>>> looks = new ArrayList<>();
-
-    private record Named(String name, Supplier<CompletionStage<List<Finding>>> answer) implements Check {
-        @Override
-        public CompletionStage<List<Finding>> run() {
-            return answer.get();
-        }
-    }
 
     private CompletionStage<List<Finding>> begun() {
         CompletableFuture<List<Finding>> look = new CompletableFuture<>();
@@ -73,14 +65,14 @@ class DoctorTest {
     void reportsFailedCheckAsFinding() throws Exception {
         Doctor doctor = new Doctor(
                 List.of(
-                        new Named(
+                        Check.of(
                                 "sound",
                                 () -> CompletableFuture.completedStage(List.of(Finding.ok("sound", "it", "yes")))),
-                        new Named("throws", () -> {
+                        Check.of("throws", () -> {
                             throw new IllegalStateException("a disk hangs");
                         }),
-                        new Named("fails", () -> CompletableFuture.failedStage(new IllegalStateException("no leader"))),
-                        new Named("hangs", CompletableFuture::new)),
+                        Check.of("fails", () -> CompletableFuture.failedStage(new IllegalStateException("no leader"))),
+                        Check.of("hangs", CompletableFuture::new)),
                 LIMIT);
 
         DoctorReport report = get(doctor.run());
@@ -100,7 +92,7 @@ class DoctorTest {
 
     @Test
     void sharesOneRunBetweenConcurrentCallers() throws Exception {
-        Doctor doctor = new Doctor(List.of(new Named("slow", this::begun)), Duration.ofSeconds(10));
+        Doctor doctor = new Doctor(List.of(Check.of("slow", this::begun)), Duration.ofSeconds(10));
         CompletionStage<DoctorReport> first = doctor.run();
         CompletionStage<DoctorReport> second = doctor.run();
         looks.get(0).complete(List.of(Finding.warn("slow", "", "x", "y")));

@@ -23,7 +23,7 @@ class ListedDisksCheckTest {
                 disk(5, "root"),
                 new Disk(Path.of("/d6"), Optional.empty(), "", false, Optional.of("it is an empty mount point")));
 
-        List<Finding> findings = new ListedDisksCheck(
+        List<Finding> findings = ListedDisksCheck.create(
                         () -> disks, () -> CompletableFuture.completedStage(Set.of(new UUID(0, 4))))
                 .run()
                 .toCompletableFuture()

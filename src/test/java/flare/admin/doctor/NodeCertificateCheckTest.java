@@ -15,7 +15,7 @@ class NodeCertificateCheckTest {
 
     private static Finding look(String now, Optional<String> problem) {
         Clock clock = Clock.fixed(Instant.parse(now), ZoneOffset.UTC);
-        return new NodeCertificateCheck(() -> new State("CN=node-1", END, problem), clock)
+        return NodeCertificateCheck.create(() -> new State("CN=node-1", END, problem), clock)
                 .run()
                 .toCompletableFuture()
                 .join()

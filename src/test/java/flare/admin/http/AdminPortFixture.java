@@ -73,7 +73,7 @@ abstract class AdminPortFixture {
             Duration.ofSeconds(30),
             System::nanoTime);
     final Doctor doctor = new Doctor(
-            List.of(new ReadyCheck(() -> CompletableFuture.completedStage(List.of("data-1: its disk failed")))),
+            List.of(ReadyCheck.create(() -> CompletableFuture.completedStage(List.of("data-1: its disk failed")))),
             Duration.ofSeconds(5));
 
     private final IdentityAdministration users =

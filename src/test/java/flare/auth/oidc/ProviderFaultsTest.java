@@ -34,7 +34,7 @@ class ProviderFaultsTest extends ProviderFixture {
     }
 
     private static Finding doctor(Providers providers) {
-        return await(new ProviderCheck(providers.all().get(0)).run()).get(0);
+        return await(ProviderCheck.create(providers.all().get(0)).run()).get(0);
     }
 
     @Test
