@@ -18,7 +18,7 @@
   </licenses>
 
   <properties>
-    <maven.compiler.release>17</maven.compiler.release>
+    <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
     <scala.binary>2.13</scala.binary>
@@ -27,19 +27,18 @@
     <ratis.version>3.3.0</ratis.version>
     <!-- Must equal shaded.protobuf.version in the parent POM of Ratis. -->
     <protobuf.version>3.25.9</protobuf.version>
-    <jackson.version>2.21.8</jackson.version>
-    <jackson-annotations.version>2.21</jackson-annotations.version>
+    <jackson.version>2.23.1</jackson.version>
+    <jackson-annotations.version>2.23</jackson-annotations.version>
     <scala.version>2.13.18</scala.version>
     <slf4j.version>2.0.20</slf4j.version>
-    <config.version>1.4.9</config.version>
-    <rocksdb.version>11.8.1</rocksdb.version>
-    <hash4j.version>0.31.0</hash4j.version>
-    <micrometer.version>1.17.2</micrometer.version>
-    <nimbus.version>10.10</nimbus.version>
+    <config.version>1.4.10</config.version>
+    <rocksdb.version>11.14.0</rocksdb.version>
+    <hash4j.version>0.32.0</hash4j.version>
+    <micrometer.version>1.18.1</micrometer.version>
+    <nimbus.version>10.11.2</nimbus.version>
     <bouncycastle.version>1.87</bouncycastle.version>
-    <errorprone.version>2.42.0</errorprone.version>
-    <nullaway.version>0.13.7</nullaway.version>
-    <test.jvm.newer/>
+    <errorprone.version>2.54.0</errorprone.version>
+    <nullaway.version>0.14.4</nullaway.version>
     <!-- Tests tagged "slow" (real servers and Raft groups) or "long" (kill storms, memory) run in .ci/run, and those tagged
          "full" in .ci/full. To include the slow ones here: mvn verify -Dtest.excluded='long | full' -->
     <test.groups/>
@@ -185,7 +184,7 @@
     <dependency>
       <groupId>ch.qos.logback</groupId>
       <artifactId>logback-classic</artifactId>
-      <version>1.6.6</version>
+      <version>1.6.10</version>
     </dependency>
     <dependency>
       <groupId>org.slf4j</groupId>
@@ -221,7 +220,7 @@
     <dependency>
       <groupId>io.nats</groupId>
       <artifactId>jnats</artifactId>
-      <version>2.21.1</version>
+      <version>2.27.0</version>
       <optional>true</optional>
       <exclusions>
         <!-- Needed only for NKeys. -->
@@ -234,7 +233,7 @@
     <dependency>
       <groupId>com.rabbitmq</groupId>
       <artifactId>amqp-client</artifactId>
-      <version>5.38.0</version>
+      <version>5.39.0</version>
       <optional>true</optional>
       <exclusions>
         <!-- Flare uses the blocking socket transport. -->
@@ -293,13 +292,13 @@
     <dependency>
       <groupId>org.awaitility</groupId>
       <artifactId>awaitility</artifactId>
-      <version>4.3.0</version>
+      <version>4.4.1</version>
       <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>com.tngtech.archunit</groupId>
-      <artifactId>archunit-junit5</artifactId>
-      <version>1.4.1</version>
+      <artifactId>archunit-junit6</artifactId>
+      <version>1.5.1</version>
       <scope>test</scope>
     </dependency>
   </dependencies>
@@ -320,9 +319,9 @@
       <plugin>
         <groupId>io.github.ascopes</groupId>
         <artifactId>protobuf-maven-plugin</artifactId>
-        <version>3.10.2</version>
+        <version>5.1.14</version>
         <configuration>
-          <protocVersion>${protobuf.version}</protocVersion>
+          <protoc>${protobuf.version}</protoc>
         </configuration>
         <executions>
           <execution>
@@ -358,9 +357,8 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-compiler-plugin</artifactId>
-        <version>3.14.1</version>
+        <version>3.16.0</version>
         <configuration>
-          <release>17</release>
           <parameters>true</parameters>
           <fork>true</fork>
           <showWarnings>false</showWarnings>
@@ -374,9 +372,10 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
-        <version>3.5.4</version>
+        <version>3.7.0</version>
         <configuration>
-          <argLine>${test.jvm} ${test.jvm.newer}</argLine>
+          <!-- Pekko uses Unsafe, and RocksDB has native code. -->
+          <argLine>${test.jvm} --sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED</argLine>
           <groups>${test.groups}</groups>
           <excludedGroups>${test.excluded}</excludedGroups>
           <forkCount>${test.processes}</forkCount>
@@ -389,7 +388,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>
-        <version>3.4.2</version>
+        <version>3.5.1</version>
         <configuration>
           <archive>
             <manifest>
@@ -404,7 +403,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-enforcer-plugin</artifactId>
-        <version>3.6.2</version>
+        <version>3.8.0</version>
         <executions>
           <execution>
             <goals>
@@ -413,10 +412,10 @@
             <configuration>
               <rules>
                 <requireJavaVersion>
-                  <version>[17,)</version>
+                  <version>[25,)</version>
                 </requireJavaVersion>
                 <requireMavenVersion>
-                  <version>[3.8,)</version>
+                  <version>[3.10,)</version>
                 </requireMavenVersion>
                 <dependencyConvergence/>
                 <requireUpperBoundDeps/>
@@ -428,7 +427,7 @@
       <plugin>
         <groupId>com.diffplug.spotless</groupId>
         <artifactId>spotless-maven-plugin</artifactId>
-        <version>3.11.0</version>
+        <version>3.12.0</version>
         <configuration>
           <java>
             <includes>
@@ -446,7 +445,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>
-        <version>3.9.0</version>
+        <version>3.11.0</version>
         <executions>
           <execution>
             <!-- The jar's manifest refers to target/lib, which avoids building a fat jar after each change. -->
@@ -526,7 +525,7 @@
 
   <profiles>
     <profile>
-      <!-- The formatter and the linters, which .ci/run turns on. They triple the compile time, and a newer JDK can break them. -->
+      <!-- The formatter and the linters, which .ci/run turns on. They triple the compile time. -->
       <id>lint</id>
       <build>
         <plugins>
@@ -591,7 +590,7 @@
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-source-plugin</artifactId>
-            <version>3.4.0</version>
+            <version>3.5.0</version>
             <executions>
               <execution>
                 <goals>
@@ -636,16 +635,6 @@
           </plugin>
         </plugins>
       </build>
-    </profile>
-    <profile>
-      <!-- Suppresses the warnings of newer JDKs about Pekko's use of Unsafe and RocksDB's native code. -->
-      <id>newer-jdk</id>
-      <activation>
-        <jdk>[24,)</jdk>
-      </activation>
-      <properties>
-        <test.jvm.newer>--sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED</test.jvm.newer>
-      </properties>
     </profile>
   </profiles>
 </project>
