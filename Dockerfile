@@ -1,6 +1,6 @@
 # Flare's image from its sources, which may be a git address:  docker build -t flare https://…/flare.git
 # Where there is no Docker, ./flare package --image makes the same one.
-FROM maven:3.9-eclipse-temurin-25 AS build
+FROM maven:3.10-eclipse-temurin-25 AS build
 RUN apt-get update && apt-get install -y --no-install-recommends e2fsprogs curl wget
 WORKDIR /flare
 COPY . .

@@ -20,7 +20,7 @@ jobs:
     timeout-minutes: 90
     # The tests install Debian packages, and need loop devices and network namespaces.
     container:
-      image: node:20-bookworm
+      image: node:26-bookworm
       options: --init --privileged --volume /dev:/dev
       env:
         LANG: C.UTF-8
@@ -30,9 +30,19 @@ jobs:
           # The upgrade test builds the last release.
           fetch-depth: 0
           persist-credentials: false
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: "25"
       - uses: mamba-org/setup-micromamba@v2
         with:
           init-shell: none
+      - name: Install Python
+        run: |
+          micromamba create --yes --prefix /opt/python --channel conda-forge "python=$(<.python-version)"
+          echo /opt/python/bin >>"$GITHUB_PATH"
+      - run: apt-get update && apt-get install -y maven
+      - run: .ci/install-maven "$RUNNER_TEMP" >>"$GITHUB_PATH"
       - run: |
           git config --global --add safe.directory "$PWD"
           .ci/run
@@ -65,6 +75,7 @@ jobs:
         with:
           version: v4.2.0
       - run: sudo apt-get update && sudo apt-get install -y maven rpm
+      - run: .ci/install-maven "$RUNNER_TEMP" >>"$GITHUB_PATH"
       - name: Run the quick tests on this architecture
         run: mvn -B verify
       - name: Build the release

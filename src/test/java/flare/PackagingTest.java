@@ -30,28 +30,26 @@ class PackagingTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "openjdk version \"25.0.1\" 2025-10-21 | true",
-                "openjdk version \"17.0.9\" 2023-10-17 | false",
-                "Picked up JAVA_TOOL_OPTIONS: -Xss1m;openjdk version \"25.0.1\" 2025-10-21 | true",
-                "NOTE: Picked up JDK_JAVA_OPTIONS: -Xss1m;java version \"24\" 2025-03-18 | true",
-                "Picked up _JAVA_OPTIONS: -Dx=version \"99\";openjdk version \"21.0.2\" 2024-01-16 | false",
+                "openjdk version \"25.0.1\" 2025-10-21 | flare.Flare status",
+                "openjdk version \"17.0.9\" 2023-10-17 | is Java 17. Install Java 25",
+                "java version \"1.8.0_402\" | is Java 8. Install Java 25",
+                "Picked up JAVA_TOOL_OPTIONS: -Xss1m;openjdk version \"26\" 2026-03-17 | flare.Flare status",
+                "NOTE: Picked up JDK_JAVA_OPTIONS: -Xss1m;java version \"24\" 2025-03-18 | is Java 24.",
+                "Picked up _JAVA_OPTIONS: -Dx=version \"99\";openjdk version \"21.0.2\" 2024-01-16 | is Java 21.",
             })
-    void theLauncherFindsTheJavaVersionAfterOtherLines(String lines, boolean atLeast24) throws Exception {
+    void theLauncherRefusesAnOldJava(String lines, String expected) throws Exception {
         Path version = write("version", lines.replace(';', '\n') + "\n");
         write("runtime/bin/java", "#!/bin/sh\n[ $1 = -version ] && cat '" + version + "' >&2 || echo \"$@\"\n");
-        Path launcher = write("bin/flare", Files.readString(Path.of("flare")));
 
-        String arguments = run("bash", launcher.toString(), "status");
-
-        assertThat(arguments).endsWith("flare.Flare status\n");
-        assertThat(arguments.contains("--enable-native-access=ALL-UNNAMED")).isEqualTo(atLeast24);
+        assertThat(statusOrError()).contains(expected);
     }
 
     @Test
     void theLauncherReadsTheJavaVersionWithoutStartingJava() throws Exception {
-        write("runtime/release", "IMPLEMENTOR=\"17\"\nJAVA_VERSION=\"25.0.3\"\n");
+        write("runtime/release", "IMPLEMENTOR=\"25\"\nJAVA_VERSION=\"17.0.3\"\n");
+        write("runtime/bin/java", "#!/bin/sh\n");
 
-        assertThat(javaArguments("FLARE_JAVA_OPTS=")).contains("--enable-native-access=ALL-UNNAMED");
+        assertThat(statusOrError()).contains("is Java 17.");
     }
 
     /** The JVM refuses to start with two collectors, or with an AOT cache and another option for class data sharing. */
@@ -192,6 +190,11 @@ class PackagingTest {
         write("runtime/bin/java", "#!/bin/sh\necho \"$@\"\n");
         Path launcher = write("bin/flare", Files.readString(Path.of("flare")));
         return run("env", "FLARE_JAVA_OPTS=", variable, "bash", launcher.toString(), "server");
+    }
+
+    private String statusOrError() throws IOException, InterruptedException {
+        write("bin/flare", Files.readString(Path.of("flare")));
+        return run("bash", "-c", "bin/flare status || true");
     }
 
     private Path write(String name, String text) throws IOException {

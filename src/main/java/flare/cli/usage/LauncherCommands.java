@@ -16,15 +16,14 @@ public final class LauncherCommands {
             """, "package", """
             Usage: flare package [--with-runtime] [--deb] [--rpm] [--image] [--rootfs] [--reproducible]
             Build installation packages in target/. This command only works in a source checkout.
-            Without options, it builds a tar.gz that needs Java 17 or newer.
+            Without options, it builds a tar.gz that needs Java 25 or newer.
                   --with-runtime   A tar.gz that includes Java.
                   --deb            A Debian package with a service. Needs dpkg-deb.
                   --rpm            An RPM package with a service. Needs rpmbuild.
                   --image          A container image for 'docker load' or 'podman load'.
                   --rootfs         The files of the image, for the Dockerfile.
                   --reproducible   Omit the AOT cache, which differs in each build. Servers start more slowly.
-            The included Java comes from JAVA_HOME, or else from JDK 25 in /usr/lib/jvm, or else from the PATH.
-            The AOT cache needs JDK 25 or newer.
+            The included Java comes from JAVA_HOME, or else from the PATH.
             """);
 
     private LauncherCommands() {}
