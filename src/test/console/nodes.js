@@ -24,7 +24,7 @@ async function post(own, path) {
  * @param {number} count
  */
 async function hasCopies(own, bucket, key, count) {
-  for (let copies = 0; copies !== count; ) {
+  for (let copies = 0; copies !== count;) {
     const { pieces } = await (await fetch(`${own.admin}/admin/objects/locate?bucket=${bucket}&key=${key}`)).json();
     copies = pieces[0].copies.filter((/** @type {{ state: string }} */ copy) => copy.state === 'located').length;
     await new Promise((resolve) => setTimeout(resolve, 300));
@@ -135,7 +135,7 @@ visitLong('finds and heals a flipped byte', async (page) => {
     await hasCopies(own, bucket, 'precious.bin', 2);
     const files = readdirSync(join(own.directory, 'data'), { recursive: true, withFileTypes: true })
       .filter((entry) => entry.isFile())
-      .map((entry) => join(entry.parentPath ?? entry.path, entry.name));
+      .map((entry) => join(entry.parentPath, entry.name));
     const part = Buffer.from(content.subarray(5000, 5100));
     const copy = files.find((path) => /data-|node|chunks/.test(path) && readFileSync(path).includes(part));
     assert.ok(copy, 'no file holds the bytes');
@@ -190,7 +190,7 @@ visitLong('refuses to remove a node that holds data, estimates the time to drain
     await row.getByText('Draining').waitFor();
     /** @type {{ at: number, copies: number, left: number }[]} */
     const samples = [];
-    for (let copies = -1; copies !== 0; ) {
+    for (let copies = -1; copies !== 0;) {
       const node = (await (await fetch(`${own.admin}/admin/nodes`)).json())[2];
       copies = node.copies;
       const shown = await row

@@ -323,7 +323,7 @@ for (const state of ['Off', 'Enabled', 'Suspended']) {
     }
     const actions = { ...ACTIONS, ...(state === 'Off' ? {} : VERSION_ACTIONS) };
     for (let round = 0; round < ROUNDS; round++) {
-      for (const names = Object.keys(actions); names.length > 0; ) {
+      for (const names = Object.keys(actions); names.length > 0;) {
         const [name] = names.splice(names.indexOf(run.pick(names)), 1);
         await run.change(run.pick(KEYS));
         await run.change(run.pick(KEYS));

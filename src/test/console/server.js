@@ -80,7 +80,7 @@ export class Server {
 
   /** Waits until the server is ready. The timeout is long because the first start builds the server. */
   async #awaitReady() {
-    for (const end = Date.now() + START_SECONDS * 1000; Date.now() < end && this.process.exitCode === null; ) {
+    for (const end = Date.now() + START_SECONDS * 1000; Date.now() < end && this.process.exitCode === null;) {
       const ready = await fetch(`${this.admin}/health/ready`).catch(() => null);
       if (ready?.ok) {
         return;

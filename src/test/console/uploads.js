@@ -62,7 +62,7 @@ async function dropsFolder(page, count) {
   const paths = readdirSync(join(directory, top), { recursive: true, withFileTypes: true }).filter((entry) => entry.isFile());
   assert.equal(paths.length, count);
   for (const entry of paths) {
-    const path = join(entry.parentPath ?? entry.path, entry.name);
+    const path = join(entry.parentPath, entry.name);
     assert.deepEqual(await server.s3('GET', `${bucket}/${relative(directory, path)}`), readFileSync(path));
   }
 }
@@ -181,7 +181,7 @@ async function resumesUpload(page, mebibytes) {
   await open(page, `browse/${bucket}`);
   await choose(page, 'Upload files', path);
   const parts = Math.ceil(mebibytes / 16);
-  for (let stored = 0; stored < parts - 1; ) {
+  for (let stored = 0; stored < parts - 1;) {
     await page.waitForTimeout(300);
     const uploads = await (await page.request.get(`${server.admin}/admin/uploads?bucket=${bucket}`)).json();
     stored = uploads.uploads[0]?.parts ?? 0;

@@ -150,7 +150,7 @@ export async function admin(path, options) {
 /** Reads all pages of a list. @param {string} path ends with "?" or "&" @param {string} field @param {AbortSignal} [signal] */
 export async function adminList(path, field, signal) {
   const all = [];
-  for (let after = ''; after !== null; ) {
+  for (let after = ''; after !== null;) {
     const page = await admin(`${path}after=${encodeURIComponent(after)}`, { signal });
     all.push(...page[field]);
     after = page.next;

@@ -21,7 +21,7 @@ async function storedParts({ bucket, key, signal }, upload) {
   /** @type {Map<number, StoredPart>} */
   const parts = new Map();
   let after = '0';
-  for (let more = true; more; ) {
+  for (let more = true; more;) {
     const query = { uploadId: upload, 'part-number-marker': after };
     const root = (await s3('GET', bucket, key, { query, signal })).xml?.documentElement;
     for (const each of children(root, 'Part')) {
