@@ -29,9 +29,9 @@ struct slot { uint64_t device, fault, hits; };
 
 static volatile struct slot *slots;
 
-__attribute__((constructor)) static void map_slots(void) {
+[[gnu::constructor]] static void map_slots() {
     int file = syscall(SYS_openat, AT_FDCWD, getenv("DISK_FAULTS"), O_RDWR);
-    slots = mmap(NULL, SLOTS * sizeof *slots, PROT_READ | PROT_WRITE, MAP_SHARED, file, 0);
+    slots = mmap(nullptr, SLOTS * sizeof *slots, PROT_READ | PROT_WRITE, MAP_SHARED, file, 0);
     if (slots == MAP_FAILED) abort();
     close(file);
 }
@@ -47,7 +47,7 @@ static int error_of(enum fault fault, enum access access) {
 }
 
 /* Each of these three returns true and sets errno if the operation must fail. */
-static int device_fails(dev_t device, enum access access) {
+static bool device_fails(dev_t device, enum access access) {
     for (int i = 0; slots && device && i < SLOTS; i++) {
         if (slots[i].device != device) continue;
         enum fault fault = slots[i].fault;
@@ -57,15 +57,15 @@ static int device_fails(dev_t device, enum access access) {
         if (error) errno = error;
         return error != 0;
     }
-    return 0;
+    return false;
 }
 
-static int file_fails(int file, enum access access) {
+static bool file_fails(int file, enum access access) {
     struct stat status;
     return fstat(file, &status) == 0 && device_fails(status.st_dev, access);
 }
 
-static int path_fails(const char *path, enum access access) {
+static bool path_fails(const char *path, enum access access) {
     char copy[PATH_MAX];
     struct stat status;
     snprintf(copy, sizeof copy, "%s", path);
@@ -73,7 +73,7 @@ static int path_fails(const char *path, enum access access) {
 }
 
 #define FORWARD(name, arguments) \
-    static __typeof__(name) *real; \
+    static typeof(name) *real; \
     if (!real) real = dlsym(RTLD_NEXT, #name); \
     return real arguments
 
@@ -114,6 +114,6 @@ WRAP(int, rmdir, (const char *path), (path), path_fails(path, WRITE))
 WRAP(int, mkdir, (const char *path, mode_t mode), (path, mode), path_fails(path, WRITE))
 
 struct dirent64 *readdir64(DIR *directory) {
-    if (file_fails(dirfd(directory), READ)) return NULL;
+    if (file_fails(dirfd(directory), READ)) return nullptr;
     FORWARD(readdir64, (directory));
 }

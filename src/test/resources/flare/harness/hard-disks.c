@@ -32,21 +32,21 @@ static struct disk {
 
 static int64_t rate;
 
-__attribute__((constructor)) static void configure(void) {
+[[gnu::constructor]] static void configure() {
     char *next = getenv("HARD_DISKS");
     rate = atoll(getenv("HARD_DISK_RATE"));
     for (int i = 0; i < MAX_DISKS && *next; i++) disks[i].device = strtoull(next, &next, 10);
 }
 
 static struct disk *lock_disk(int file, struct stat *status) {
-    if (fstat(file, status) != 0) return NULL;
+    if (fstat(file, status) != 0) return nullptr;
     for (int i = 0; i < MAX_DISKS && disks[i].device; i++) {
         if (disks[i].device == status->st_dev) {
             pthread_mutex_lock(&disks[i].lock);
             return &disks[i];
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 /* Queues a request that takes the given time, unlocks the disk, and waits until the request is done. */
@@ -57,7 +57,7 @@ static void occupy(struct disk *disk, int64_t nanos) {
     disk->busy_until = (disk->busy_until > now ? disk->busy_until : now) + nanos;
     time = (struct timespec){disk->busy_until / SECOND, disk->busy_until % SECOND};
     pthread_mutex_unlock(&disk->lock);
-    while (nanos && clock_nanosleep(CLOCK_MONOTONIC, TIMER_ABSTIME, &time, NULL) == EINTR) {}
+    while (nanos && clock_nanosleep(CLOCK_MONOTONIC, TIMER_ABSTIME, &time, nullptr) == EINTR) {}
 }
 
 /* Puts a range into the cache, and returns the number of bytes that were not there. */
@@ -73,7 +73,7 @@ static int64_t cache(struct disk *disk, struct stat *status, int64_t from, int64
 
 static void after_read(int descriptor, int64_t at, ssize_t length) {
     struct stat status;
-    struct disk *disk = length > 0 ? lock_disk(descriptor, &status) : NULL;
+    struct disk *disk = length > 0 ? lock_disk(descriptor, &status) : nullptr;
     if (!disk) return;
     struct file *file = &disk->files[status.st_ino % FILES];
     int64_t from = at == CURRENT_POSITION ? lseek(descriptor, 0, SEEK_CUR) - length : at;
@@ -90,7 +90,7 @@ static void after_read(int descriptor, int64_t at, ssize_t length) {
 
 static void after_write(int descriptor, int64_t at, ssize_t length) {
     struct stat status;
-    struct disk *disk = length > 0 ? lock_disk(descriptor, &status) : NULL;
+    struct disk *disk = length > 0 ? lock_disk(descriptor, &status) : nullptr;
     if (!disk) return;
     int64_t from = at == CURRENT_POSITION ? lseek(descriptor, 0, SEEK_CUR) - length : at;
     if (!(fcntl(descriptor, F_GETFL) & O_DIRECT)) cache(disk, &status, from, from + length);
@@ -110,7 +110,7 @@ static void after_sync(int descriptor) {
 
 #define WRAP(type, name, parameters, arguments, delay) \
     type name parameters { \
-        static __typeof__(name) *real; \
+        static typeof(name) *real; \
         if (!real) real = dlsym(RTLD_NEXT, #name); \
         type result = real arguments; \
         if (result >= 0) delay; \
