@@ -325,7 +325,7 @@ class Writes:
             try:
                 urllib.request.urlopen(request, timeout=60).close()
                 self.successes.append(time.time())
-            except (urllib.error.URLError, OSError):
+            except urllib.error.URLError, OSError:
                 time.sleep(0.02)
 
     def stop(self):

@@ -7,6 +7,7 @@ import os
 import re
 import shutil
 import subprocess
+import sys
 import threading
 
 import versions
@@ -17,6 +18,8 @@ CACHE = os.environ.get("FLARE_COMPAT_CACHE") or os.path.join(
     os.environ.get("XDG_CACHE_HOME") or os.path.expanduser("~/.cache"), "flare-compat"
 )
 LIMIT_SECONDS = 900
+MIN_PYTHON = (3, 15)
+MIN_NODE = 26
 
 # One lock a kind of package: two installations at once would meet in the same directories.
 locks = {kind: threading.Lock() for kind in ("apt", "python", "conda", "maven", "npm", "go")}
@@ -108,21 +111,24 @@ def update():
 
 def python(program, environment="clients"):
     """A program of one of the virtual environments that versions.PYTHON names."""
+    if sys.version_info < MIN_PYTHON:
+        raise Skip(f"needs Python {MIN_PYTHON[0]}.{MIN_PYTHON[1]} or newer, and this is {sys.version.split()[0]}")
     with locks["python"]:
         target = os.path.join(CACHE, "python", environment)
         packages = wanted(versions.PYTHON[environment])
-        if not is_stamped(target, "\n".join(packages)):
+        contents = "\n".join([sys.implementation.cache_tag, *packages])
+        if not is_stamped(target, contents):
             shutil.rmtree(target, ignore_errors=True)
-            if subprocess.run(["python3", "-c", "import ensurepip"], stderr=subprocess.DEVNULL).returncode != 0:
+            if subprocess.run([sys.executable, "-c", "import ensurepip"], stderr=subprocess.DEVNULL).returncode != 0:
                 # Debian's Python has no ensurepip without this package.
                 run(["apt-get", "update", "-qq"])
                 run(["apt-get", "install", "-y", "-qq", "--no-install-recommends", "python3-venv"])
-            run(["python3", "-m", "venv", target])
+            run([sys.executable, "-m", "venv", target])
             pip = [os.path.join(target, "bin", "pip"), "--disable-pip-version-check"]
             run([*pip, "install", "-q", "--no-compile", *packages])
             names = {re.split(r"[\[=]", package)[0] for package in packages}
             name_versions((p["name"], p["version"]) for p in json.loads(run([*pip, "list", "--format=json"])) if p["name"] in names)
-            stamp(target, "\n".join(packages))
+            stamp(target, contents)
         return os.path.join(target, "bin", program)
 
 
@@ -191,10 +197,10 @@ def kafka() -> str:
 def node():
     """Node.js and npm, new enough."""
     if shutil.which("node") is None or shutil.which("npm") is None:
-        apt("nodejs", "npm")
+        raise Skip(f"it needs Node.js {MIN_NODE} or newer, with npm, on the PATH")
     release = subprocess.run(["node", "--version"], capture_output=True, text=True).stdout.strip()
-    if int(release.lstrip("v").split(".")[0] or 0) < 18:
-        raise Skip(f"it needs Node 18 or newer, and this is {release}")
+    if int(release.lstrip("v").split(".")[0] or 0) < MIN_NODE:
+        raise Skip(f"it needs Node.js {MIN_NODE} or newer, and this is {release}")
 
 
 def npm(project):

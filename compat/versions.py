@@ -3,17 +3,17 @@
 # Virtual environments, each with packages of PyPI.
 PYTHON = {
     "awscli": ["awscli==1.46.3"],
-    "clients": ["boto3==1.44.5", "s3cmd==2.4.0", "ruff==0.17.8"],
-    "brokers": ["boto3==1.44.5", "confluent-kafka==2.16.2", "nats-py==2.17.0", "pika==1.5.2"],
-    "compose": ["pyyaml==6.0.3"],
+    "clients": ["boto3==1.45.15", "s3cmd==2.4.0", "ruff==0.17.9"],
+    "brokers": ["boto3==1.45.15", "confluent-kafka==2.16.2", "nats-py==2.17.0", "pika==1.5.2"],
+    "compose": ["pyyaml==6.0.5"],
     "minio": ["minio==7.2.20"],
-    "pyarrow": ["pyarrow==26.0.1"],
+    "pyarrow": ["pyarrow==27.0.0"],
     "spark": ["pyspark==4.3.0"],
-    "deltalake": ["deltalake==1.7.0", "polars==2.2.0"],
-    "chdb": ["chdb==4.5.1"],
+    "deltalake": ["deltalake==1.8.0", "polars==2.2.0"],
+    "chdb": ["chdb==4.6.0"],
     "pyiceberg": ["pyiceberg[pyarrow,sql-sqlite]==0.12.0"],
-    "barman": ["barman[cloud]==3.19.1"],
-    "ansible": ["ansible==12.3.0", "boto3==1.44.5"],
+    "barman": ["barman[cloud]==3.20.1"],
+    "ansible": ["ansible==15.1.0", "boto3==1.45.15"],
 }
 # Environments of conda-forge.
 CONDA = {
@@ -34,10 +34,10 @@ CONDA = {
 }
 # The servers from Maven Central.
 KAFKA = "4.4.0"
-KEYCLOAK = "26.7.3"
+KEYCLOAK = "26.8.4"
 # Go programs, built from source.
 GO = {
-    "rclone": "github.com/rclone/rclone@v1.75.1",
-    "restic": "github.com/restic/restic/cmd/restic@v0.18.1",
-    "registry": "github.com/distribution/distribution/v3/cmd/registry@v3.1.3",
+    "rclone": "github.com/rclone/rclone@v1.76.1",
+    "restic": "github.com/restic/restic/cmd/restic@v0.20.0",
+    "registry": "github.com/distribution/distribution/v3/cmd/registry@v3.1.5",
 }

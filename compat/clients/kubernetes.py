@@ -86,7 +86,7 @@ class ApiServer:
         write(self._c.path("kubeconfig"), json.dumps(kubeconfig))
 
     @contextlib.contextmanager
-    def _process(self, program: str, options: list[str]) -> Iterator["subprocess.Popen[bytes]"]:
+    def _process(self, program: str, options: list[str]) -> Iterator[subprocess.Popen[bytes]]:
         with open(self._c.path(f"{program}.log"), "w") as log:
             command = [os.path.join(self._programs, program), *options]
             process = subprocess.Popen(command, env=self._c.environment, stdin=subprocess.DEVNULL, stdout=log, stderr=log)
@@ -96,7 +96,7 @@ class ApiServer:
             process.kill()
             process.wait()
 
-    def _wait(self, process: "subprocess.Popen[bytes]") -> None:
+    def _wait(self, process: subprocess.Popen[bytes]) -> None:
         deadline = time.monotonic() + 120
         while process.poll() is None and time.monotonic() < deadline:
             with contextlib.suppress(Failure):

@@ -28,6 +28,7 @@ log: {{ type: stdout, level: warn }}
 
 
 def install():
+    # The S3 plugin stays at version 10, because version 12 needs Verdaccio 7.
     return packages.npm("verdaccio")
 
 

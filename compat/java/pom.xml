@@ -8,10 +8,10 @@
   <artifactId>flare-compat</artifactId>
   <version>0.1.0</version>
   <properties>
-    <maven.compiler.release>17</maven.compiler.release>
+    <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <compat.target>target</compat.target>
-    <aws.version>2.57.8</aws.version>
+    <aws.version>2.61.10</aws.version>
     <minio.version>9.0.4</minio.version>
     <okhttp.version>5.5.1</okhttp.version>
   </properties>
@@ -44,12 +44,12 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-compiler-plugin</artifactId>
-        <version>3.14.1</version>
+        <version>3.16.0</version>
       </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>
-        <version>3.9.0</version>
+        <version>3.11.0</version>
         <executions>
           <execution>
             <phase>prepare-package</phase>

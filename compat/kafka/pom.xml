@@ -14,6 +14,7 @@
       <version>${kafka.version}</version>
     </dependency>
     <dependency>
+      <!-- Must match the version of slf4j-api that Kafka depends on. -->
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-simple</artifactId>
       <version>1.7.36</version>

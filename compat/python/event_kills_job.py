@@ -58,7 +58,7 @@ class Load:
                 else:
                     response = self.s3.put_object(Bucket=BUCKET, Key=key, Body=generator.randbytes(generator.randrange(20_000)))
                 self.acknowledged.append((key, response["VersionId"]))
-            except (botocore.exceptions.BotoCoreError, botocore.exceptions.ClientError):
+            except botocore.exceptions.BotoCoreError, botocore.exceptions.ClientError:
                 self.stopped.wait(0.3)
 
     def await_writes(self, count: int) -> None:
