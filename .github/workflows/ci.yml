@@ -37,10 +37,10 @@ jobs:
       - uses: mamba-org/setup-micromamba@v2
         with:
           init-shell: none
-      - name: Install Python
+      - name: Install Python and GCC
         run: |
-          micromamba create --yes --prefix /opt/python --channel conda-forge "python=$(<.python-version)"
-          echo /opt/python/bin >>"$GITHUB_PATH"
+          micromamba create --yes --prefix /opt/tools --channel conda-forge "python=$(<.python-version)" gcc=16
+          echo /opt/tools/bin >>"$GITHUB_PATH"
       - run: apt-get update && apt-get install -y maven
       - run: .ci/install-maven "$RUNNER_TEMP" >>"$GITHUB_PATH"
       - run: |

@@ -41,7 +41,18 @@ final class FaultyDisks {
         disks = mounted.all();
         Path library = directory.resolve("disk-faults.so");
         Path control = directory.resolve("disk-faults");
-        Programs.run("cc", "-Wall", "-Wextra", "-Werror", "-shared", "-fPIC", "-o", library.toString(), SOURCE, "-ldl");
+        Programs.run(
+                "cc",
+                "-std=gnu23",
+                "-Wall",
+                "-Wextra",
+                "-Werror",
+                "-shared",
+                "-fPIC",
+                "-o",
+                library.toString(),
+                SOURCE,
+                "-ldl");
         try (FileChannel file = FileChannel.open(
                 control, StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
             slots = file.map(FileChannel.MapMode.READ_WRITE, 0, SLOTS * SLOT_BYTES);

@@ -43,7 +43,19 @@ final class HardDisks implements AutoCloseable {
     /** Takes effect at the server's next start. */
     void slowDown(long bytesPerSecond) throws IOException {
         String library = server.directory().resolveSibling("hard-disks.so").toString();
-        Programs.run("cc", "-O2", "-Wall", "-Wextra", "-Werror", "-shared", "-fPIC", "-o", library, SOURCE, "-ldl");
+        Programs.run(
+                "cc",
+                "-std=gnu23",
+                "-O2",
+                "-Wall",
+                "-Wextra",
+                "-Werror",
+                "-shared",
+                "-fPIC",
+                "-o",
+                library,
+                SOURCE,
+                "-ldl");
         List<String> devices = new ArrayList<>();
         for (Path disk : mounted) {
             devices.add(Files.getAttribute(disk, "unix:dev").toString());
