@@ -41,7 +41,7 @@ public final class Flare implements AutoCloseable {
     public static void main(String[] arguments) {
         int status = FlareCommand.create(new ServerCommand()).execute(arguments);
         // Stop the threads of all HTTP clients, because the JVM delays its exit by 300 ms while a thread waits in
-        // native code. Java 17 has no method that closes an HttpClient.
+        // native code. This is simpler than tracking and closing each client that a command creates.
         Thread.getAllStackTraces().keySet().stream()
                 .filter(thread -> thread.getName().startsWith("HttpClient-"))
                 .forEach(Thread::interrupt);

@@ -21,8 +21,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Checks that each actor has a handler for every message of its protocol, because Java 17 has no exhaustive pattern
- * switch. The handlers are read from the bytecode, so no actor has to be created.
+ * Checks that each actor has a handler for every message of its protocol, because the compiler cannot check Pekko's
+ * {@code ReceiveBuilder}. The handlers are read from the bytecode, so no actor has to be created.
  */
 @Tag("slow")
 class ActorProtocolTest {

@@ -150,7 +150,7 @@ final class TemporaryServer implements AutoCloseable {
                         Instant.now(),
                         REQUEST_TIMEOUT);
         try {
-            // HttpClient would take longer to initialize, and cannot be closed in Java 17.
+            // HttpClient would take longer to initialize.
             HttpURLConnection connection =
                     (HttpURLConnection) endpoint.resolve(signed.rawPath() + "?" + signed.rawQuery())
                             .toURL()

@@ -11,8 +11,10 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandlers;
 import java.net.http.HttpTimeoutException;
 import java.nio.channels.UnresolvedAddressException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.text.ParseException;
@@ -32,6 +34,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Sends HTTP requests to one provider. It limits their duration and the size of responses, and follows no redirects. */
 final class ProviderClient {
+
+    static final int MAX_BODY_BYTES = 1024 * 1024;
 
     /** Kubernetes responds with 406 to a request for its keys that accepts only plain JSON. */
     private static final String MEDIA_TYPES = "application/json, application/jwk-set+json";
@@ -88,7 +92,7 @@ final class ProviderClient {
     }
 
     private CompletionStage<Response> exchange(HttpRequest request) {
-        CompletableFuture<HttpResponse<String>> exchange = client().sendAsync(request, info -> new LimitedBody());
+        CompletableFuture<HttpResponse<String>> exchange = client().sendAsync(request, BodyHandlers.limiting(BodyHandlers.ofString(StandardCharsets.UTF_8), MAX_BODY_BYTES));
         // The request's own timeout ends when the headers arrive, so it does not cover a body that stalls.
         return exchange.copy()
                 .orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
@@ -114,6 +118,9 @@ final class ProviderClient {
                 return "the TLS handshake failed (" + FlareException.rootMessage(inner)
                         + "). If the provider uses a private certificate authority, set ca-file";
             }
+        }
+        if (FlareException.rootMessage(cause).startsWith("body exceeds capacity")) {
+            return "the response is larger than " + MAX_BODY_BYTES + " bytes";
         }
         return cause instanceof ConnectException ? "the connection failed" : FlareException.rootMessage(cause);
     }

@@ -93,7 +93,10 @@ public final class CachedPages implements AutoCloseable {
         }
     }
 
-    /** Calls {@code Unsafe.invokeCleaner}, the only way to remove a mapping in Java 17. */
+    /**
+     * Calls {@code Unsafe.invokeCleaner}. An {@code Arena} is unsuitable: a confined one cannot move between threads as
+     * this mapping does, and closing a shared one needs a handshake with every thread of the JVM.
+     */
     private record Unmapper(Object unsafe, Method invokeCleaner) {
 
         static Optional<Unmapper> find() {

@@ -293,8 +293,8 @@ public final class S3Client {
     }
 
     /**
-     * Starts the request unless the thread is interrupted. Java 17's blocking send is unsuitable: it never returns if the
-     * selector thread fails, because that thread runs the timeouts.
+     * Starts the request unless the thread is interrupted. The caller waits with its own timeout, because the JDK's
+     * timeouts run on the selector thread, which can fail.
      */
     private CompletableFuture<HttpResponse<ByteStream>> start(HttpRequest request) {
         if (Thread.currentThread().isInterrupted()) {

@@ -6,46 +6,35 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandler;
 import java.time.Duration;
-import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLParameters;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An HTTP client that is recreated when its requests get no responses. The JDK's client stops permanently after an error
- * in its selector thread, such as a failed thread start, and Java 17 cannot report that state. A replaced client
- * finishes its requests, and stops when it is garbage collected. The timeout doubles with each replacement, so that a
- * long outage leaves only a few old clients. The timeout is capped to bound the recovery time.
+ * An HTTP client that is recreated after it has failed. The JDK's client stops permanently after an error in its
+ * selector thread, such as a failed thread start.
  */
 public final class RenewingHttpClient {
 
-    static final Duration FIRST_TIMEOUT = Duration.ofMinutes(1);
-
-    private static final Duration MAX_TIMEOUT = Duration.ofMinutes(16);
     private static final Duration BODY_TIMEOUT = Duration.ofMillis(500);
 
     /** Part of the JDK's error for a 204 response that announces a body. The JDK does not report the status otherwise. */
     private static final String MALFORMED_204 = "with 204 response";
 
     private final Supplier<HttpClient> factory;
-    private final LongSupplier nanoTime;
     private @Nullable HttpClient client;
-    private Duration timeout = FIRST_TIMEOUT;
-    /** The time of the first request since the last response. */
-    private OptionalLong silentSinceNanos = OptionalLong.empty();
+    private boolean closed;
 
     /** Builds the client at the first request, because building starts a thread and may load the trust store. */
     public RenewingHttpClient(HttpClient.Builder builder) {
-        this(builder::build, System::nanoTime);
+        this(builder::build);
     }
 
-    RenewingHttpClient(Supplier<HttpClient> factory, LongSupplier nanoTime) {
+    RenewingHttpClient(Supplier<HttpClient> factory) {
         this.factory = factory;
-        this.nanoTime = nanoTime;
     }
 
     /**
@@ -58,7 +47,7 @@ public final class RenewingHttpClient {
     }
 
     public <T> CompletableFuture<HttpResponse<T>> sendAsync(HttpRequest request, BodyHandler<T> handler) {
-        return beginRequest().sendAsync(request, observe(handler));
+        return currentClient().sendAsync(request, handler);
     }
 
     /**
@@ -73,7 +62,6 @@ public final class RenewingHttpClient {
         });
         var unused = exchange.whenComplete((response, failure) -> {
             if (failure != null && FlareException.rootMessage(failure).contains(MALFORMED_204)) {
-                recordResponse();
                 status.complete(204);
             } else if (failure != null) {
                 status.completeExceptionally(failure);
@@ -89,42 +77,19 @@ public final class RenewingHttpClient {
         return result;
     }
 
-    /** Closes the client on Java 21 and later. On older versions, the client stops when it is garbage collected. */
-    public void close() throws Exception {
-        Object current;
-        synchronized (this) {
-            current = client;
-        }
-        if (current instanceof AutoCloseable closeable) {
-            closeable.close();
+    /** Stops the client once its requests in flight have ended, without waiting for them. */
+    public synchronized void close() {
+        closed = true;
+        if (client != null) {
+            client.shutdown();
         }
     }
 
-    private synchronized HttpClient beginRequest() {
-        if (client == null) {
+    private synchronized HttpClient currentClient() {
+        if (client == null || (client.isTerminated() && !closed)) {
             client = factory.get();
-        }
-        long now = nanoTime.getAsLong();
-        if (silentSinceNanos.isEmpty()) {
-            silentSinceNanos = OptionalLong.of(now);
-        } else if (now - silentSinceNanos.getAsLong() >= timeout.toNanos()) {
-            silentSinceNanos = OptionalLong.of(now);
-            client = factory.get();
-            timeout = timeout.compareTo(MAX_TIMEOUT) < 0 ? timeout.multipliedBy(2) : timeout;
         }
         return client;
-    }
-
-    private <T> BodyHandler<T> observe(BodyHandler<T> handler) {
-        return head -> {
-            recordResponse();
-            return handler.apply(head);
-        };
-    }
-
-    private synchronized void recordResponse() {
-        timeout = FIRST_TIMEOUT;
-        silentSinceNanos = OptionalLong.empty();
     }
 
     /** A placeholder without an implementation. Any attempt to use it for a connection fails. */

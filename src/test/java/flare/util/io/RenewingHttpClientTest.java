@@ -3,59 +3,63 @@ package flare.util.io;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import flare.sync.events.send.RecordingWebhook;
-import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 class RenewingHttpClientTest {
 
-    private long nanos;
-    private int created;
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
+
+    private final List<HttpClient> created = new ArrayList<>();
+    private final RenewingHttpClient client = new RenewingHttpClient(this::create);
+    private volatile boolean outOfThreads;
+
+    @AfterEach
+    void stopClients() {
+        created.forEach(HttpClient::shutdownNow);
+    }
 
     @Test
-    void replacesOnlyAClientThatGetsNoResponses() throws IOException {
-        RenewingHttpClient client = new RenewingHttpClient(this::create, () -> nanos);
+    void replacesOnlyAClientThatHasFailed() throws Exception {
         try (RecordingWebhook server = new RecordingWebhook()) {
-            HttpRequest request = requestTo(server);
-            assertThat(client.sendForStatus(request)).isNotDone();
-            for (int i = 0; i < 3; i++) {
-                nanos += RenewingHttpClient.FIRST_TIMEOUT.toNanos();
-                assertThat(client.sendForStatus(request))
-                        .succeedsWithin(Duration.ofMinutes(1))
-                        .isEqualTo(200);
-            }
-            assertThat(created).isEqualTo(2);
+            assertSucceeds(server);
+            outOfThreads = true;
+            assertThat(client.sendForStatus(requestTo(server))).failsWithin(TIMEOUT);
+            assertThat(created.getFirst().awaitTermination(TIMEOUT)).isTrue();
+            outOfThreads = false;
+
+            assertSucceeds(server);
+            assertSucceeds(server);
+            assertThat(created).hasSize(2);
         }
     }
 
     @Test
-    void createsFewClientsInALongOutage() throws IOException {
-        HttpClient stalled = create();
-        RenewingHttpClient client = new RenewingHttpClient(
-                () -> {
-                    created++;
-                    return stalled;
-                },
-                () -> nanos);
-        created = 0;
+    void staysClosed() throws Exception {
         try (RecordingWebhook server = new RecordingWebhook()) {
-            for (int minute = 0; minute < 60; minute++) {
-                nanos = Duration.ofMinutes(minute).toNanos();
-                assertThat(client.sendForStatus(requestTo(server))).isNotDone();
-            }
+            assertSucceeds(server);
+            client.close();
+            assertThat(created.getFirst().awaitTermination(TIMEOUT)).isTrue();
+
+            assertThat(client.sendForStatus(requestTo(server))).failsWithin(TIMEOUT);
+            assertThat(created).hasSize(1);
         }
-        assertThat(created)
-                .as("the first client, and replacements after 1, 3, 7, 15, 31 and 47 minutes")
-                .isEqualTo(7);
     }
 
     @Test
-    void createsNoClientWithoutARequest() throws Exception {
-        new RenewingHttpClient(this::create, () -> nanos).close();
-        assertThat(created).isZero();
+    void createsNoClientWithoutARequest() {
+        client.close();
+        assertThat(created).isEmpty();
+    }
+
+    private void assertSucceeds(RecordingWebhook server) {
+        assertThat(client.sendForStatus(requestTo(server))).succeedsWithin(TIMEOUT).isEqualTo(200);
     }
 
     private static HttpRequest requestTo(RecordingWebhook server) {
@@ -63,8 +67,15 @@ class RenewingHttpClientTest {
                 .build();
     }
 
-    /** Creates a client. The first client never runs its tasks. */
     private HttpClient create() {
-        return created++ == 0 ? HttpClient.newBuilder().executor(task -> {}).build() : HttpClient.newHttpClient();
+        created.add(HttpClient.newBuilder().executor(this::startThread).build());
+        return created.getLast();
+    }
+
+    private void startThread(Runnable task) {
+        if (outOfThreads && Thread.currentThread().getName().endsWith("SelectorManager")) {
+            throw new OutOfMemoryError("unable to create native thread");
+        }
+        Thread.ofPlatform().daemon().start(task);
     }
 }

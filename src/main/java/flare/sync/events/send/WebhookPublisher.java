@@ -114,7 +114,7 @@ final class WebhookPublisher implements Publisher {
     }
 
     @Override
-    public void close() throws Exception {
+    public void close() {
         client.close();
     }
 }
