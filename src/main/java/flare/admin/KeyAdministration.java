@@ -99,7 +99,7 @@ public final class KeyAdministration {
                 key.available(),
                 versions.size(),
                 versions.get(0).toString(),
-                versions.get(versions.size() - 1).toString());
+                versions.getLast().toString());
     }
 
     private static EncryptionStatus toJson(EncryptionKeys.State state) {

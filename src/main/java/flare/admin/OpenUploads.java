@@ -158,11 +158,7 @@ public final class OpenUploads {
                     long allBytes = bytes
                             + page.parts().stream().mapToLong(PartInfo::size).sum();
                     return page.truncated()
-                            ? status(
-                                    found,
-                                    page.parts().get(page.parts().size() - 1).number(),
-                                    allParts,
-                                    allBytes)
+                            ? status(found, page.parts().getLast().number(), allParts, allBytes)
                             : CompletableFuture.completedStage(Optional.of(status(found, allParts, allBytes)));
                 })
                 .exceptionally(failure -> ignoreIfGone(failure, Optional.empty()));

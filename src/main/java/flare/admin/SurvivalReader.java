@@ -100,7 +100,7 @@ final class SurvivalReader {
         // The queue is sorted by rank, so the entries behind a full sample have at least the rank of its last entry.
         return queue.size() < QUEUE_SAMPLE_SIZE
                 ? fewest
-                : Math.min(fewest, Math.max(1, queue.get(queue.size() - 1).rank()));
+                : Math.min(fewest, Math.max(1, queue.getLast().rank()));
     }
 
     static List<Survival.Node> nodes(List<NodeStatus> nodes) {

@@ -19,7 +19,7 @@ public final class BlockCrcs {
     }
 
     public static int blocks(long length) {
-        return Math.toIntExact((length + BLOCK_BYTES - 1) / BLOCK_BYTES);
+        return Math.toIntExact(Math.ceilDiv(length, BLOCK_BYTES));
     }
 
     public int size() {

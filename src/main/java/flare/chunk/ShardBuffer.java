@@ -19,7 +19,7 @@ public final class ShardBuffer {
 
     public ShardBuffer(int capacity) {
         this.capacity = capacity;
-        this.segments = new byte[(capacity + SEGMENT_BYTES - 1) / SEGMENT_BYTES][];
+        this.segments = new byte[Math.ceilDiv(capacity, SEGMENT_BYTES)][];
     }
 
     public int capacity() {

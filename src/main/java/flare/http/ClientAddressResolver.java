@@ -101,8 +101,7 @@ public final class ClientAddressResolver {
     /** Parses X-Forwarded-For. X-Forwarded-Proto has no entry per hop, so its last value is used for all hops. */
     private static List<Hop> forwardedFor(List<String> addresses, List<String> protos) {
         List<String> words = atCommas(protos);
-        String proto =
-                words.isEmpty() ? null : words.get(words.size() - 1).strip().toLowerCase(Locale.ROOT);
+        String proto = words.isEmpty() ? null : words.getLast().strip().toLowerCase(Locale.ROOT);
         return atCommas(addresses).stream()
                 .map(text -> new Hop(address(text.strip()).orElse(null), proto))
                 .toList();

@@ -192,24 +192,18 @@ public sealed interface ChangeCommand<R> extends Command.Changes<R> {
     record WithCause<R>(Cause cause, Command<R> command) implements ChangeCommand<R> {
         /** Returns the bucket that the command changes, or empty if the command cannot have a cause. */
         public static Optional<BucketId> bucketOf(Command<?> command) {
-            if (command instanceof Command.PutObject put) {
-                return Optional.of(put.bucket());
-            } else if (command instanceof Command.DeleteObject delete) {
-                return Optional.of(delete.bucket());
-            } else if (command instanceof Command.CopyObject copy) {
-                return Optional.of(copy.bucket());
-            } else if (command instanceof Command.RenameObject rename) {
-                return Optional.of(rename.source().bucket());
-            } else if (command instanceof Command.CompleteUpload complete) {
-                return Optional.of(complete.upload().bucket());
-            } else if (command instanceof Command.AmendVersion amend) {
-                return Optional.of(amend.bucket());
-            } else if (command instanceof Command.SetRetention set) {
-                return Optional.of(set.bucket());
-            } else if (command instanceof Command.SetLegalHold set) {
-                return Optional.of(set.bucket());
-            }
-            return Optional.empty();
+            return switch (command) {
+                case Command.PutObject put -> Optional.of(put.bucket());
+                case Command.DeleteObject delete -> Optional.of(delete.bucket());
+                case Command.CopyObject copy -> Optional.of(copy.bucket());
+                case Command.RenameObject rename -> Optional.of(rename.source().bucket());
+                case Command.CompleteUpload complete ->
+                    Optional.of(complete.upload().bucket());
+                case Command.AmendVersion amend -> Optional.of(amend.bucket());
+                case Command.SetRetention set -> Optional.of(set.bucket());
+                case Command.SetLegalHold set -> Optional.of(set.bucket());
+                default -> Optional.empty();
+            };
         }
     }
 }

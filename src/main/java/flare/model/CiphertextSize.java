@@ -18,7 +18,7 @@ public final class CiphertextSize {
 
     /** Returns the ciphertext size for a plaintext size. Empty plaintext has empty ciphertext. */
     public static long of(long plainBytes) {
-        return plainBytes + TAG_BYTES * ((plainBytes + PLAIN_FRAME_BYTES - 1) / PLAIN_FRAME_BYTES);
+        return plainBytes + TAG_BYTES * Math.ceilDiv(plainBytes, PLAIN_FRAME_BYTES);
     }
 
     /** Returns the number of plaintext bytes before the frame that contains the given ciphertext offset. */

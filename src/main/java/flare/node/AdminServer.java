@@ -150,7 +150,7 @@ final class AdminServer {
     }
 
     private static void warnOfDifferentSettings(ClusterDoctor doctor) {
-        var unused = doctor.compareSettings().whenComplete((differences, failure) -> {
+        var _ = doctor.compareSettings().whenComplete((differences, failure) -> {
             if (failure != null) {
                 LOG.debug("Cannot compare the settings with those of the other machines", failure);
                 return;

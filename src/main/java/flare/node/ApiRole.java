@@ -265,7 +265,7 @@ final class ApiRole {
 
     /** Logs the numbers of the nodes whose disks are no longer listed, which only the metadata knows. */
     void warnOfUnlisted(ManagedDisks listed, DataRole local) {
-        var unused = opened.metadata().read(new Query.ListNodes()).whenCompleteAsync((nodes, failure) -> {
+        var _ = opened.metadata().read(new Query.ListNodes()).whenCompleteAsync((nodes, failure) -> {
             if (failure != null) {
                 LOG.debug("Cannot look up the nodes of unlisted disks", failure);
                 return;

@@ -59,7 +59,7 @@ record BackupFactory(Settings settings, Optional<DiskSet> disks, OpenedMetadata 
                 Math.min(CHECK_INTERVAL.toMillis(), settings.backup().interval().toMillis()));
         thread.execute(schedule::refresh);
         if (isOn) {
-            var unused = thread.scheduleWithFixedDelay(
+            var _ = thread.scheduleWithFixedDelay(
                     schedule::runIfDue, periodMillis, periodMillis, TimeUnit.MILLISECONDS);
         }
         BlockingMetadata metadata =

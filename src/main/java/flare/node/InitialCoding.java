@@ -67,7 +67,7 @@ final class InitialCoding {
         if (notReadyReason.isPresent()) {
             Cancellable polls =
                     shutdown.repeat("initial coding", system, Duration.ZERO, POLL_INTERVAL, () -> poll(administration));
-            var unused = ready.thenRun(polls::cancel);
+            var _ = ready.thenRun(polls::cancel);
         }
     }
 

@@ -52,7 +52,7 @@ final class OutdatedBackups {
 
     private void pollAfter(Duration pause) {
         try {
-            var unused = thread.schedule(this::poll, pause.toMillis(), TimeUnit.MILLISECONDS);
+            var _ = thread.schedule(this::poll, pause.toMillis(), TimeUnit.MILLISECONDS);
         } catch (RejectedExecutionException e) {
             LOG.debug("The backups have stopped", e);
         }

@@ -61,7 +61,7 @@ final class ProtectionFactory {
         };
         Cancellable steps = shutdown.repeat(
                 "former data nodes", system, Duration.ZERO, settings.repair().interval(), step);
-        var unused = removed.thenRun(steps::cancel);
+        var _ = removed.thenRun(steps::cancel);
     }
 
     /** Delays the start of a store that has just grown, so that it does not accept writes with one copy. */

@@ -40,7 +40,7 @@ final class ScratchCluster {
             ShutdownStack components = new ShutdownStack();
             shutdown.add("member of the scratch cluster", components);
             // A new cluster waits for all its members, so they must start concurrently.
-            var unused = starts.submit(() -> Node.start(member, components, onFailure));
+            var _ = starts.submit(() -> Node.start(member, components, onFailure));
         }
         List<URI> endpoints = new ArrayList<>();
         while (endpoints.size() < MEMBERS) {

@@ -161,15 +161,13 @@ public final class MetricsHistory {
     public synchronized History since(Instant since) {
         List<Sample> selected =
                 samples.stream().filter(sample -> sample.at().isAfter(since)).toList();
-        int step = Math.max(1, (selected.size() + MAX_POINTS - 1) / MAX_POINTS);
+        int step = Math.max(1, Math.ceilDiv(selected.size(), MAX_POINTS));
         Map<String, List<@Nullable Float>> byName = new LinkedHashMap<>();
         for (int i = 0; i < series.size(); i++) {
             byName.put(series.get(i).name(), points(selected, i, step));
         }
         return new History(
-                selected.isEmpty()
-                        ? null
-                        : selected.get(selected.size() - 1).at().toString(),
+                selected.isEmpty() ? null : selected.getLast().at().toString(),
                 step * SAMPLE_INTERVAL.toSeconds(),
                 byName);
     }

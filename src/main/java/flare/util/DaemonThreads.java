@@ -46,7 +46,7 @@ public final class DaemonThreads {
 
     /** Runs the task with a pause between runs, until the timer is shut down or the task throws. */
     public static void repeat(ScheduledExecutorService timer, Duration firstDelay, Duration pause, Runnable task) {
-        var unused = timer.scheduleWithFixedDelay(
+        var _ = timer.scheduleWithFixedDelay(
                 task, firstDelay.toNanos(), Math.max(1, pause.toNanos()), TimeUnit.NANOSECONDS);
     }
 

@@ -129,7 +129,7 @@ final class Admin {
 
     private static JsonNode compareDisks(HttpRequest.Builder request) throws IOException {
         List<String> lines = text(asPost(request)).lines().toList();
-        JsonNode last = JSON.readTree(lines.get(lines.size() - 1));
+        JsonNode last = JSON.readTree(lines.getLast());
         if (!last.path("finished").asBoolean()) {
             throw new IOException("the comparison did not end: " + last);
         }

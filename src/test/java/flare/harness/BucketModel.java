@@ -126,7 +126,7 @@ final class BucketModel {
         keys.forEach((key, versions) -> {
             for (Version version : versions) {
                 listed.add(key + " " + version.id() + (version.content().isEmpty() ? " marker" : "")
-                        + (listed.isEmpty() || !listed.get(listed.size() - 1).startsWith(key + " ") ? " latest" : ""));
+                        + (listed.isEmpty() || !listed.getLast().startsWith(key + " ") ? " latest" : ""));
             }
         });
         return listed;

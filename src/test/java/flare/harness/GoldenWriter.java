@@ -52,7 +52,7 @@ record GoldenWriter(GoldenStore store, Path directory, MockProvider provider) {
         }
         Path directory = Files.createTempDirectory("golden").resolve("server");
         try (MockProvider provider = new MockProvider(Clock.systemUTC())) {
-            new GoldenWriter(store, directory, provider).write(builds.get(0), builds.get(builds.size() - 1));
+            new GoldenWriter(store, directory, provider).write(builds.get(0), builds.getLast());
         }
         pack(directory, Path.of(arguments[0]).resolve(store.archive()));
         DurableFiles.deleteTree(directory.getParent());

@@ -67,7 +67,7 @@ class NotificationFaultsTest {
                     Executors.newScheduledThreadPool(topology.apis().size());
             try {
                 for (ServerProcess api : topology.apis()) {
-                    var unused = writers.scheduleWithFixedDelay(() -> write(api), 0, 20, TimeUnit.MILLISECONDS);
+                    var _ = writers.scheduleWithFixedDelay(() -> write(api), 0, 20, TimeUnit.MILLISECONDS);
                 }
                 for (int kill = 0; kill < KILLS; kill++) {
                     disturbAndKill(topology, hook, kill);

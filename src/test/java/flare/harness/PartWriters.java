@@ -76,7 +76,7 @@ final class PartWriters extends Load {
     /** Frees the parts, which would otherwise use up nearly full disks. */
     private static void abort(MultipartClient client, String key, String upload) {
         try {
-            var unused = client.abort(key, upload);
+            var _ = client.abort(key, upload);
         } catch (IOException e) {
             // The server is down, so the upload stays open.
         }

@@ -286,7 +286,7 @@ class PartitionTest {
     /** Returns true if the node serves the read. A 404 counts as a response, although it would be a wrong one. */
     private static boolean answers(PartitionedCluster cluster, String api, String key) {
         try {
-            var unused = cluster.client(api).get(key);
+            var _ = cluster.client(api).get(key);
             return true;
         } catch (IOException e) {
             return false;
@@ -301,7 +301,7 @@ class PartitionTest {
         AtomicLong first = new AtomicLong(Long.MAX_VALUE);
         for (int attempt = 0; attempt < 120 && first.get() == Long.MAX_VALUE; attempt++) {
             ObjectClient client = cluster.client(apis.get(attempt % apis.size()));
-            var unused = CompletableFuture.runAsync(
+            var _ = CompletableFuture.runAsync(
                     () -> {
                         try {
                             if (client.put("probe", new byte[] {1}) == 200) {

@@ -41,7 +41,7 @@ class TimeGapsTest {
         for (Gap gap : all) {
             merged = merged.plus(gap);
         }
-        long now = all.get(all.size() - 1).toMillis();
+        long now = all.getLast().toMillis();
 
         assertThat(merged.gaps()).hasSize(TimeGaps.MAX_GAPS);
         for (long start = 0; start < now; start += 7) {

@@ -38,9 +38,7 @@ class SmallObjectsTest extends ReadFixture {
 
     private static ChunkRecord onlyChunk(ObjectFixture flare) {
         List<Command.PutObject> puts = flare.metadata.commands(Command.PutObject.class);
-        return ((Command.NewContent.Blob) puts.get(puts.size() - 1).content())
-                .chunks()
-                .get(0);
+        return ((Command.NewContent.Blob) puts.getLast().content()).chunks().get(0);
     }
 
     @Test

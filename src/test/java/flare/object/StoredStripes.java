@@ -29,7 +29,7 @@ final class StoredStripes {
                 contents.add(part.content());
             }
         }
-        NewContent last = contents.get(contents.size() - 1);
+        NewContent last = contents.getLast();
         return last instanceof NewContent.Encrypted encrypted ? encrypted.stored() : last;
     }
 

@@ -185,7 +185,7 @@ class StripeRebalanceTest {
             shards.add(new ChunkRecord(id, 1, 0, List.of(new NodeId(nodes[position])), Optional.of(role)));
         }
         stripes.add(new Stripe(shards));
-        return stripes.get(stripes.size() - 1);
+        return stripes.getLast();
     }
 
     private static Stripe withNodes(Stripe stripe, int position, int... nodes) {

@@ -110,9 +110,8 @@ public final class MemoryBucketService implements BucketService {
                 .filter(bucket -> owners.isEmpty() || owners.contains(bucket.owner()))
                 .toList();
         List<BucketInfo> page = all.subList(0, Math.min(limit, all.size()));
-        Optional<String> next = page.size() < all.size()
-                ? Optional.of(page.get(page.size() - 1).name().value())
-                : Optional.empty();
+        Optional<String> next =
+                page.size() < all.size() ? Optional.of(page.getLast().name().value()) : Optional.empty();
         return CompletableFuture.completedFuture(new BucketPage(page, next));
     }
 

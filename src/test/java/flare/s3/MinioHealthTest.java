@@ -26,7 +26,7 @@ class MinioHealthTest {
 
     @AfterAll
     static void stop() {
-        var unused = SYSTEM.terminate();
+        var _ = SYSTEM.terminate();
     }
 
     @ParameterizedTest

@@ -70,7 +70,7 @@ final class SearchRoute {
             if (!page.truncated()) {
                 return result(null);
             }
-            String last = page.items().get(page.items().size() - 1).key();
+            String last = page.items().getLast().key();
             boolean timedOut = System.nanoTime() - startNanos > TIME_LIMIT.toNanos();
             return timedOut ? result(last) : scan(last);
         });

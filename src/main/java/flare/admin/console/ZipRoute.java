@@ -109,7 +109,7 @@ final class ZipRoute {
     }
 
     private static String last(LocalClient.Page page) {
-        return page.items().get(page.items().size() - 1).key();
+        return page.items().getLast().key();
     }
 
     /** Streams one object. If the object cannot be opened, it is reported as missing and the archive continues. */

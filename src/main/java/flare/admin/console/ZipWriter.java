@@ -43,16 +43,15 @@ final class ZipWriter implements AutoCloseable {
     /** Returns the archive bytes that this piece produces, which may be none. */
     ByteString add(Piece piece) {
         try {
-            if (piece instanceof Piece.Begin begin) {
-                ZipEntry entry = new ZipEntry(names.of(begin.key()));
-                entry.setLastModifiedTime(FileTime.from(Instant.parse(begin.modified())));
-                zip.putNextEntry(entry);
-            } else if (piece instanceof Piece.Bytes bytes) {
-                zip.write(bytes.bytes().toArrayUnsafe());
-            } else if (piece instanceof Piece.Missing skipped) {
-                missing.add(skipped.key() + ": " + skipped.reason());
-            } else {
-                end();
+            switch (piece) {
+                case Piece.Begin begin -> {
+                    ZipEntry entry = new ZipEntry(names.of(begin.key()));
+                    entry.setLastModifiedTime(FileTime.from(Instant.parse(begin.modified())));
+                    zip.putNextEntry(entry);
+                }
+                case Piece.Bytes bytes -> zip.write(bytes.bytes().toArrayUnsafe());
+                case Piece.Missing skipped -> missing.add(skipped.key() + ": " + skipped.reason());
+                case Piece.End _ -> end();
             }
             ByteString output = ByteString.fromArray(out.toByteArray());
             out.reset();

@@ -76,7 +76,7 @@ public final class EventAdministration {
             Subscription saved = requireOneTarget(found).stream()
                     .filter(each -> each.backlog().changes() > 0)
                     .findFirst()
-                    .orElse(found.get(found.size() - 1));
+                    .orElse(found.getLast());
             long end = saved.cursor() + saved.backlog().changes();
             if (through.isPresent() && through.get() >= end) {
                 throw new FlareException(

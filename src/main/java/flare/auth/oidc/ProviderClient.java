@@ -92,7 +92,8 @@ final class ProviderClient {
     }
 
     private CompletionStage<Response> exchange(HttpRequest request) {
-        CompletableFuture<HttpResponse<String>> exchange = client().sendAsync(request, BodyHandlers.limiting(BodyHandlers.ofString(StandardCharsets.UTF_8), MAX_BODY_BYTES));
+        CompletableFuture<HttpResponse<String>> exchange = client().sendAsync(
+                        request, BodyHandlers.limiting(BodyHandlers.ofString(StandardCharsets.UTF_8), MAX_BODY_BYTES));
         // The request's own timeout ends when the headers arrive, so it does not cover a body that stalls.
         return exchange.copy()
                 .orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS)

@@ -76,8 +76,7 @@ final class UnconfirmedDenies {
                     .forEach(found::add);
             return page.size() < PAGE_POLICIES
                     ? CompletableFuture.completedFuture(found)
-                    : collectDenying(
-                            service, wanted, page.get(page.size() - 1).name().value(), found);
+                    : collectDenying(service, wanted, page.getLast().name().value(), found);
         });
     }
 }

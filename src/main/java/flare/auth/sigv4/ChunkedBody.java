@@ -59,28 +59,33 @@ public final class ChunkedBody {
     }
 
     private void onEvent(ChunkedEvent event, List<ByteBuffer> decoded) {
-        if (event instanceof ChunkedEvent.Data data) {
-            if (signatures != null) {
-                signatures.update(data.bytes().duplicate());
+        switch (event) {
+            case ChunkedEvent.Data data -> {
+                if (signatures != null) {
+                    signatures.update(data.bytes().duplicate());
+                }
+                decoded.add(data.bytes());
             }
-            decoded.add(data.bytes());
-        } else if (event instanceof ChunkedEvent.ChunkBegins begins) {
-            claimed = begins.signature().orElse(null);
-        } else if (event instanceof ChunkedEvent.ChunkEnds) {
-            if (signatures != null && claimed != null) {
-                signatures.verifyChunk(claimed);
+            case ChunkedEvent.ChunkBegins begins -> claimed = begins.signature().orElse(null);
+            case ChunkedEvent.ChunkEnds _ -> {
+                if (signatures != null && claimed != null) {
+                    signatures.verifyChunk(claimed);
+                }
             }
-        } else if (event instanceof ChunkedEvent.Trailer trailer) {
-            add(trailer);
-        } else if (event instanceof ChunkedEvent.TrailerSignature trailer) {
-            if (signatures != null) {
-                signatures.verifyTrailer(lines(), trailer.signature());
+            case ChunkedEvent.Trailer trailer -> add(trailer);
+            case ChunkedEvent.TrailerSignature trailer -> {
+                if (signatures != null) {
+                    signatures.verifyTrailer(lines(), trailer.signature());
+                }
             }
-        } else if (event instanceof ChunkedEvent.End
-                && trailers.size() < framing.trailers().size()) {
-            throw new SignatureRejectedException(
-                    SignatureFault.MALFORMED_TRAILER,
-                    "The request declared the trailers " + framing.trailers() + " but sent " + trailers.keySet());
+            case ChunkedEvent.End _ -> {
+                if (trailers.size() < framing.trailers().size()) {
+                    throw new SignatureRejectedException(
+                            SignatureFault.MALFORMED_TRAILER,
+                            "The request declared the trailers " + framing.trailers() + " but sent "
+                                    + trailers.keySet());
+                }
+            }
         }
     }
 

@@ -176,6 +176,6 @@ public final class HistoryJobWorker implements Worker {
         RestoreTotals own = job.kind() == HistoryJob.Kind.RESTORE ? job.totals() : RestoreTotals.NONE;
         long changes = history.changes() - own.recovered() - own.reverted() - own.deleted();
         Long previous = changesByJob.put(job.id(), changes);
-        return previous == null ? 0 : (int) Math.max(0, Math.min(MAX_CATCH_UP_KEYS, changes - previous));
+        return previous == null ? 0 : Math.clamp(changes - previous, 0, MAX_CATCH_UP_KEYS);
     }
 }

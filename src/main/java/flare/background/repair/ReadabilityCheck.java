@@ -115,7 +115,7 @@ public final class ReadabilityCheck {
                     }
                     units.add(new Unit(version, needed, all, data.size()));
                 }
-                ordinal = page.get(page.size() - 1).id().ordinal() + 1;
+                ordinal = page.getLast().id().ordinal() + 1;
                 if (units.size() >= PAGE_SIZE) {
                     flush();
                 }

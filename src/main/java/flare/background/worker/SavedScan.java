@@ -81,6 +81,6 @@ public final class SavedScan {
     private void save(WorkerCursor cursor) {
         savedNanos = nanoTime.getAsLong();
         isStored = !cursor.position().isEmpty();
-        var unused = metadata.start(new Command.SaveCursor(name, cursor, term));
+        var _ = metadata.start(new Command.SaveCursor(name, cursor, term));
     }
 }

@@ -160,7 +160,7 @@ public final class WorkerActor extends AbstractBehavior<WorkerActor.Command> {
                     board.stopped(worker.name());
                     // Later requests must not send messages to the stopped actor.
                     stepRequested.set(true);
-                    var unused = lastStep.whenCompleteAsync((result, failure) -> stopWorker(), blocking);
+                    var _ = lastStep.whenCompleteAsync((result, failure) -> stopWorker(), blocking);
                     return this;
                 })
                 .build();

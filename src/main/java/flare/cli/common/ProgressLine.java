@@ -66,7 +66,7 @@ public final class ProgressLine implements LongConsumer, AutoCloseable {
      * @param state called only when the line is redrawn
      */
     public void show(long done, long total, Supplier<String> state) {
-        double fraction = total <= 0 ? 0 : Math.max(0, Math.min(1, (double) done / total));
+        double fraction = total <= 0 ? 0 : Math.clamp((double) done / total, 0, 1);
         if (startFraction < 0) {
             startFraction = fraction;
         }

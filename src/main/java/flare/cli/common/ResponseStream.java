@@ -39,7 +39,7 @@ public final class ResponseStream extends FilterInputStream {
     public int read(byte[] into, int offset, int length) throws IOException {
         CompletableFuture<Void> idle =
                 new CompletableFuture<Void>().orTimeout(idleTimeout.toMillis(), TimeUnit.MILLISECONDS);
-        var unused = idle.whenComplete((result, timeout) -> {
+        var _ = idle.whenComplete((result, timeout) -> {
             if (timeout != null) {
                 abort();
             }

@@ -58,7 +58,7 @@ record PackFile(UUID cluster, UUID salt, long number) {
 
     static int copyBytes(int length) {
         int bytes = RECORD_HEADER_BYTES + length + BlockCrcs.blocks(length) * Integer.BYTES;
-        return (bytes + ALIGNMENT - 1) / ALIGNMENT * ALIGNMENT;
+        return Math.ceilDiv(bytes, ALIGNMENT) * ALIGNMENT;
     }
 
     ByteBuffer header() {

@@ -25,7 +25,7 @@ public record PackLimits(int bytes, int records, long compactionBytesPerSecond) 
 
     public static PackLimits of(long reserveBytes) {
         return new PackLimits(
-                (int) Math.max(MIN_BYTES, Math.min(MAX_BYTES, reserveBytes / PACKS_IN_RESERVE)),
+                Math.clamp(reserveBytes / PACKS_IN_RESERVE, MIN_BYTES, MAX_BYTES),
                 RECORDS,
                 COMPACTION_BYTES_PER_SECOND);
     }

@@ -352,7 +352,7 @@ public final class FileChunkStore implements AutoCloseable {
 
     /** On a full disk, this includes the open packs, which no further write would close. */
     private void compactNow(Packs packs) {
-        var unused = space.isFull() && !trash.isFullyHeld() ? packs.compactAll() : packs.compact();
+        var _ = space.isFull() && !trash.isFullyHeld() ? packs.compactAll() : packs.compact();
     }
 
     /**

@@ -120,7 +120,7 @@ final class Inventory {
                 break;
             }
             if (!part.isEmpty()) {
-                last = Optional.of(part.get(part.size() - 1));
+                last = Optional.of(part.getLast());
             }
         }
         return page;
@@ -228,7 +228,7 @@ final class Inventory {
             if (after.isPresent() && (id.isEmpty() || id.get().compareTo(after.get()) < 0)) {
                 return false;
             }
-            return isLast || id.isEmpty() || id.get().compareTo(ids.get(ids.size() - 1)) < 0;
+            return isLast || id.isEmpty() || id.get().compareTo(ids.getLast()) < 0;
         }
 
         List<ChunkId> idsAfter(Optional<ChunkId> id, int limit) {

@@ -47,7 +47,7 @@ final class ShardSum {
     }
 
     private static int countPieces(long length) {
-        return Math.toIntExact((length + PIECE_BYTES - 1) / PIECE_BYTES);
+        return Math.toIntExact(Math.ceilDiv(length, PIECE_BYTES));
     }
 
     /** Regroups buffers of any size into whole pieces. Only the last piece may be shorter. */

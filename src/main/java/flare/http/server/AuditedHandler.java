@@ -161,7 +161,7 @@ public final class AuditedHandler implements Function<HttpRequest, CompletionSta
 
     private static Source<ByteString, ?> watch(HttpEntity body, AuditEntry entry, Runnable finish) {
         CompletableFuture<Boolean> started = new CompletableFuture<>();
-        var unused = started.completeOnTimeout(false, BODY_START_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+        var _ = started.completeOnTimeout(false, BODY_START_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
                 .thenAccept(inTime -> {
                     if (!inTime) {
                         finish.run();

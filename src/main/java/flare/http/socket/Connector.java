@@ -73,7 +73,7 @@ public final class Connector {
 
     private void start(InetSocketAddress address, Attempt attempt) throws IOException {
         SocketChannel channel = SocketChannel.open();
-        var unused = attempt.result.whenComplete((connection, failure) -> {
+        var _ = attempt.result.whenComplete((connection, failure) -> {
             if (failure != null) {
                 close(channel);
             }

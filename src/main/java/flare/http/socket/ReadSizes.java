@@ -38,7 +38,7 @@ final class ReadSizes {
         private final Reservation lastRead = budget.reserve(0);
 
         int next() {
-            return (int) Math.max(SMALL_BYTES, Math.min(LARGE_BYTES, budget.available()));
+            return Math.clamp(budget.available(), SMALL_BYTES, LARGE_BYTES);
         }
 
         /** Records the number of buffered bytes: the size of the latest read, or 0 once those bytes are consumed. */

@@ -17,13 +17,13 @@ final class ContentCodec {
             Consumer<ByteString> setInline,
             Consumer<NewBlobValue> setBlob,
             Consumer<UuidValue> setSalt) {
-        if (content instanceof NewContent.Encrypted encrypted) {
-            setSalt.accept(KeyCodec.encode(encrypted.salt()));
-            write(encrypted.stored(), setInline, setBlob, setSalt);
-        } else if (content instanceof NewContent.Inline inline) {
-            setInline.accept(ByteString.copyFrom(inline.bytes()));
-        } else if (content instanceof NewContent.Blob blob) {
-            setBlob.accept(ValueCodec.encode(blob));
+        switch (content) {
+            case NewContent.Encrypted encrypted -> {
+                setSalt.accept(KeyCodec.encode(encrypted.salt()));
+                write(encrypted.stored(), setInline, setBlob, setSalt);
+            }
+            case NewContent.Inline inline -> setInline.accept(ByteString.copyFrom(inline.bytes()));
+            case NewContent.Blob blob -> setBlob.accept(ValueCodec.encode(blob));
         }
     }
 

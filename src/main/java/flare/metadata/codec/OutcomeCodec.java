@@ -68,37 +68,28 @@ public final class OutcomeCodec {
     }
 
     private static void encode(Object value, OutcomeValue.Builder to) {
-        if (value instanceof ObjectInfo info) {
-            to.setObject(ObjectValue.newBuilder()
-                    .setKey(ValueCodec.bytes(info.key()))
-                    .setRow(ValueCodec.encode(info))
-                    .setOlder(!info.mark().latest())
-                    .setRules(info.mark().rulesRevision()));
-        } else if (value instanceof Command.Done) {
-            to.setDone(true);
-        } else if (value instanceof Long number) {
-            to.setNumber(number);
-        } else if (value instanceof Boolean truth) {
-            to.setTruth(truth);
-        } else if (value instanceof BucketId bucket) {
-            to.setBucket(bucket.value());
-        } else if (value instanceof NodeId node) {
-            to.setNode(node.value());
-        } else if (value instanceof ClusterState cluster) {
-            to.setCluster(ValueCodec.encode(cluster));
-        } else if (value instanceof UploadId upload) {
-            to.setUpload(upload.number());
-        } else if (value instanceof PartInfo part) {
-            to.setPart(ValueCodec.encode(part));
-        } else if (value instanceof Deletion deletion) {
-            to.setDeletion(ValueCodec.encode(deletion));
-        } else if (value instanceof Command.Expired expired) {
-            to.getExpiredBuilder().addAllPlaces(expired.indexes());
-        } else if (value instanceof List<?> copies) {
-            to.getFreedBuilder();
-            copies.forEach(copy -> to.getFreedBuilder().addCopies(ValueCodec.encode((Command.FreedCopy) copy)));
-        } else {
-            throw new AssertionError("No encoding for the result " + value);
+        switch (value) {
+            case ObjectInfo info ->
+                to.setObject(ObjectValue.newBuilder()
+                        .setKey(ValueCodec.bytes(info.key()))
+                        .setRow(ValueCodec.encode(info))
+                        .setOlder(!info.mark().latest())
+                        .setRules(info.mark().rulesRevision()));
+            case Command.Done _ -> to.setDone(true);
+            case Long number -> to.setNumber(number);
+            case Boolean truth -> to.setTruth(truth);
+            case BucketId bucket -> to.setBucket(bucket.value());
+            case NodeId node -> to.setNode(node.value());
+            case ClusterState cluster -> to.setCluster(ValueCodec.encode(cluster));
+            case UploadId upload -> to.setUpload(upload.number());
+            case PartInfo part -> to.setPart(ValueCodec.encode(part));
+            case Deletion deletion -> to.setDeletion(ValueCodec.encode(deletion));
+            case Command.Expired expired -> to.getExpiredBuilder().addAllPlaces(expired.indexes());
+            case List<?> copies -> {
+                to.getFreedBuilder();
+                copies.forEach(copy -> to.getFreedBuilder().addCopies(ValueCodec.encode((Command.FreedCopy) copy)));
+            }
+            default -> throw new AssertionError("No encoding for the result " + value);
         }
     }
 

@@ -105,6 +105,6 @@ public record LogTail(
     }
 
     private Position last() {
-        return entries.isEmpty() ? snapshot : entries.get(entries.size() - 1);
+        return entries.isEmpty() ? snapshot : entries.getLast();
     }
 }

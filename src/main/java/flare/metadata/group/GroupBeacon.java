@@ -154,7 +154,7 @@ public final class GroupBeacon implements AutoCloseable {
                 .map(directory -> CompletableFuture.runAsync(
                         () -> mark(directory, message), task -> new Thread(task, "raft-beacon-marker").start()))
                 .toArray(CompletableFuture[]::new);
-        var unused = CompletableFuture.allOf(writes)
+        var _ = CompletableFuture.allOf(writes)
                 .orTimeout(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
                 .whenCompleteAsync((done, failure) -> onOutdated.accept(message), timer);
     }

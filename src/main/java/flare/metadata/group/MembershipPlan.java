@@ -28,7 +28,7 @@ record MembershipPlan(List<List<String>> steps, List<String> listeners) {
     }
 
     List<String> goal() {
-        return steps.get(steps.size() - 1);
+        return steps.getLast();
     }
 
     static MembershipPlan of(RaftChange.Add add, List<RaftPeerView> members) {

@@ -81,7 +81,7 @@ final class CommandGate {
     /** Fails a committed command if metadata files were lost while it was in flight. Other failures pass unchanged. */
     private CompletableFuture<Object> acknowledged(CompletableFuture<Object> committed) {
         CompletableFuture<Object> acknowledged = new CompletableFuture<>();
-        var unused = committed.whenComplete((value, failure) -> {
+        var _ = committed.whenComplete((value, failure) -> {
             if (failure != null) {
                 acknowledged.completeExceptionally(failure);
             } else if (lostFiles().isPresent()) {

@@ -188,7 +188,7 @@ public final class RaftMetadata implements Metadata, AutoCloseable {
 
         StoreMemory.SharedCache cache = new StoreMemory.SharedCache();
         long total = StoreMemory.orDefault(options.raft.stateWriteBuffer());
-        long share = total / Math.min(Math.max(listed, 1), MAX_LOCAL_PEERS);
+        long share = total / Math.clamp(listed, 1, MAX_LOCAL_PEERS);
         StoreMemory memory = new StoreMemory(
                 Math.max(share, Math.min(total, MIN_WRITE_BUFFER_BYTES)),
                 StoreMemory.orDefault(options.raft.stateBlockCache()),

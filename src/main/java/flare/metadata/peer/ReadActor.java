@@ -109,7 +109,7 @@ final class ReadActor<P> extends AbstractBehavior<ReadActor.Message<P>> {
         waiting = all;
         confirming = List.of();
         failTimedOut(failed.cause);
-        var unused = getContext().scheduleOnce(RETRY_AFTER, getContext().getSelf(), new Tick<>());
+        var _ = getContext().scheduleOnce(RETRY_AFTER, getContext().getSelf(), new Tick<>());
         return this;
     }
 

@@ -82,7 +82,7 @@ final class BucketQueries {
                     continue;
                 }
                 if (found.size() == list.limit()) {
-                    String last = found.get(found.size() - 1).name().value();
+                    String last = found.getLast().name().value();
                     return new Query.BucketPage(found, Optional.of(last));
                 }
                 found.add(info(

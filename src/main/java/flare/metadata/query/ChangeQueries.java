@@ -233,6 +233,6 @@ public final class ChangeQueries {
     }
 
     private static <T> Optional<T> lastIfTruncated(List<T> page, List<?> found) {
-        return found.size() > page.size() ? Optional.of(page.get(page.size() - 1)) : Optional.empty();
+        return found.size() > page.size() ? Optional.of(page.getLast()) : Optional.empty();
     }
 }

@@ -91,7 +91,7 @@ final class CopyQueries {
             byte[] from, byte[] to, int limit, BiFunction<ChunkId, ChunkRow, ChunkRecord> decode) {
         List<ChunkRecord> chunks = new ArrayList<>();
         try (RowScan scan = rows.scan(Family.CHUNK, from, to)) {
-            while ((chunks.size() < limit || StripeRows.continuesAfter(chunks.get(chunks.size() - 1))) && scan.next()) {
+            while ((chunks.size() < limit || StripeRows.continuesAfter(chunks.getLast())) && scan.next()) {
                 chunks.add(decode.apply(Keys.chunkOf(scan.key()), chunk(scan.value())));
             }
         }

@@ -70,7 +70,7 @@ final class HistoryQueries {
                 found,
                 found.size() < HistoryQuery.PAGE_SIZE
                         ? Optional.empty()
-                        : Optional.of(found.get(found.size() - 1).id()));
+                        : Optional.of(found.getLast().id()));
     }
 
     private List<HistoryJob> jobs(HistoryQuery.ListJobs query) {

@@ -90,7 +90,7 @@ final class LifecycleQueries {
             while (scan.next()) {
                 if (found.size() == list.limit()) {
                     return new Query.LifecycleBuckets(
-                            found, now, Optional.of(found.get(found.size() - 1).id()));
+                            found, now, Optional.of(found.getLast().id()));
                 }
                 BucketId id = Keys.bucketOfLifecycleState(scan.key());
                 LifecycleRow row = EntryBatch.parse(Family.AGE, scan.value(), LifecycleRow.parser());

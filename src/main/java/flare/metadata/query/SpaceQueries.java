@@ -84,9 +84,7 @@ final class SpaceQueries {
             while (scan.next()) {
                 if (found.size() == list.limit()) {
                     return new Query.BucketSpacePage(
-                            counted,
-                            found,
-                            Optional.of(found.get(found.size() - 1).name().value()));
+                            counted, found, Optional.of(found.getLast().name().value()));
                 }
                 found.add(bucket(new BucketId(ByteBuffer.wrap(scan.value()).getLong())));
             }

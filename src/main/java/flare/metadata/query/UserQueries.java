@@ -246,8 +246,7 @@ final class UserQueries {
             while (scan.next()) {
                 if (found.size() == list.limit()) {
                     return new Query.UserPage(
-                            found,
-                            Optional.of(found.get(found.size() - 1).name().value()));
+                            found, Optional.of(found.getLast().name().value()));
                 }
                 found.add(info(existing(Family.USER_NAME, scan.value())));
             }

@@ -34,7 +34,7 @@ final class ConfirmationRound {
     /** Completes with the voters that have confirmed. Asks all remaining voters after {@code hedgeDelay}. */
     CompletableFuture<Set<RaftPeer>> run(Duration hedgeDelay) {
         ask(needed);
-        var unused = Futures.withTimeout(result, hedgeDelay).exceptionallyAsync(late -> {
+        var _ = Futures.withTimeout(result, hedgeDelay).exceptionallyAsync(late -> {
             ask(Integer.MAX_VALUE);
             return Set.of();
         });

@@ -65,7 +65,7 @@ final class GroupCalls {
     /** Makes the leader send a heartbeat by issuing a Ratis read. The heartbeat tells followers the commit index. */
     void learnCommit() {
         RaftClientRequest request = request(own.getId(), Message.EMPTY, RaftClientRequest.readRequestType());
-        var unused = send(request, own.getId()).whenComplete((reply, failure) -> {
+        var _ = send(request, own.getId()).whenComplete((reply, failure) -> {
             if (failure != null) {
                 LOG.debug("Cannot trigger a heartbeat; waiting for the next regular one", failure);
             }
@@ -75,7 +75,7 @@ final class GroupCalls {
     void takeSnapshot() {
         SnapshotManagementRequest request = SnapshotManagementRequest.newCreate(
                 client, own.getId(), group, callIds.next(), RatisProperties.REQUEST_TIMEOUT.toMillis());
-        var unused = own.snapshotManagementAsync(request).whenComplete((reply, failure) -> {
+        var _ = own.snapshotManagementAsync(request).whenComplete((reply, failure) -> {
             if (failure != null) {
                 LOG.debug("Snapshot request failed; the state machine logs the cause and retries later", failure);
             }
@@ -85,7 +85,7 @@ final class GroupCalls {
     /** Makes the local leader a follower. Unlike a transfer, this does not depend on one particular successor. */
     void stepDown() {
         try {
-            var unused = own.transferLeadershipAsync(new TransferLeadershipRequest(
+            var _ = own.transferLeadershipAsync(new TransferLeadershipRequest(
                     client, own.getId(), group, callIds.next(), null, RatisProperties.REQUEST_TIMEOUT.toMillis()));
         } catch (IOException e) {
             LOG.debug("Cannot step down as the Raft leader", e);

@@ -59,7 +59,7 @@ record ReadConfirmation(
     private CompletableFuture<Void> awaitApplied(long index, Duration delay) {
         CompletableFuture<Void> applied = stateMachine.applied(index);
         if (!applied.isDone() && !division.info().isLeader()) {
-            var unused = Futures.withTimeout(applied, delay).exceptionallyAsync(late -> {
+            var _ = Futures.withTimeout(applied, delay).exceptionallyAsync(late -> {
                 if (division.committed() < index) {
                     calls.learnCommit();
                 }

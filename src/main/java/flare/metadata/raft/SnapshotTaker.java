@@ -68,7 +68,7 @@ final class SnapshotTaker {
             }
         });
         pending = Optional.of(begun);
-        var unused = begun.verified.whenCompleteAsync(
+        var _ = begun.verified.whenCompleteAsync(
                 (digests, failure) -> pending.filter(begun::equals).ifPresent(same -> requestSnapshot.run()), SOON);
     }
 

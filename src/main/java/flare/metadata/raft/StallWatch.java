@@ -62,8 +62,7 @@ public final class StallWatch implements Closeable {
 
     /** @param timeoutFactor the factor by which all limits are extended */
     void start(int timeoutFactor) {
-        var unused =
-                timer.scheduleWithFixedDelay(this::check, 0, timeoutFactor * PERIOD.toMillis(), TimeUnit.MILLISECONDS);
+        var _ = timer.scheduleWithFixedDelay(this::check, 0, timeoutFactor * PERIOD.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     boolean isStalled() {

@@ -115,8 +115,7 @@ final class MissingData {
             Stream.concat(page.stream().filter(chunk -> chunk.shard().isEmpty()), shards)
                     .filter(isMissing)
                     .forEach(chunk -> missing.add(chunk.id()));
-            page = state.query(
-                    new Query.ScanChunks(Optional.of(page.get(page.size() - 1).id()), PAGE_SIZE));
+            page = state.query(new Query.ScanChunks(Optional.of(page.getLast().id()), PAGE_SIZE));
         }
         return missing;
     }

@@ -68,7 +68,7 @@ public final class OfflineExport {
                     directory + " is not a metadata directory. Pass the meta/ directory of a stopped peer.");
         }
         Path work = Files.createTempDirectory(temporary, "flare-export-");
-        try (Closeable unused = lock(root)) {
+        try (Closeable _ = lock(root)) {
             StoppedPeer peer = StoppedPeer.read(root)
                     .orElseThrow(() -> new IOException(root + " has no identity file. Use another peer's directory."));
             RocksLibrary.load(work);

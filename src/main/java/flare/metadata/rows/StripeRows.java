@@ -41,7 +41,7 @@ public final class StripeRows {
                     ChunkRow.parser(),
                     () -> "Chunk " + id + " has no row, although its stripe exists");
             shards.add(record(id, row));
-        } while (continuesAfter(shards.get(shards.size() - 1)));
+        } while (continuesAfter(shards.getLast()));
         return new Stripe(shards);
     }
 

@@ -46,16 +46,14 @@ record ChangeOrigin(Command<?> command, Optional<Cause> cause) {
 
     /** Returns the kind of an update to an existing version, or empty for an internal rewrite that clients cannot see. */
     Optional<ChangeKind> kindOfUpdate() {
-        if (command instanceof Command.AmendVersion amend) {
-            return Optional.of(amend.tags().map(this::kindOfTagging).orElse(ChangeKind.PUT_ACL));
-        } else if (command instanceof Command.SetRetention) {
-            return Optional.of(ChangeKind.PUT_RETENTION);
-        } else if (command instanceof Command.SetLegalHold) {
-            return Optional.of(ChangeKind.PUT_LEGAL_HOLD);
-        } else if (command instanceof Command.AmendReplica) {
-            return Optional.of(ChangeKind.AMEND_REPLICA);
-        }
-        return Optional.empty();
+        return switch (command) {
+            case Command.AmendVersion amend ->
+                Optional.of(amend.tags().map(this::kindOfTagging).orElse(ChangeKind.PUT_ACL));
+            case Command.SetRetention _ -> Optional.of(ChangeKind.PUT_RETENTION);
+            case Command.SetLegalHold _ -> Optional.of(ChangeKind.PUT_LEGAL_HOLD);
+            case Command.AmendReplica _ -> Optional.of(ChangeKind.AMEND_REPLICA);
+            default -> Optional.empty();
+        };
     }
 
     private ChangeKind kindOfTagging(Map<String, String> tags) {
@@ -87,17 +85,13 @@ record ChangeOrigin(Command<?> command, Optional<Cause> cause) {
     }
 
     private Optional<Replica> replica() {
-        if (command instanceof Command.PutObject put) {
-            return put.replica();
-        } else if (command instanceof Command.CompleteUpload complete) {
-            return complete.replica();
-        } else if (command instanceof Command.PutReplicaMarker put) {
-            return Optional.of(put.replica());
-        } else if (command instanceof Command.AmendReplica amend) {
-            return Optional.of(amend.replica());
-        } else if (command instanceof Command.RemoveReplica remove) {
-            return Optional.of(remove.replica());
-        }
-        return Optional.empty();
+        return switch (command) {
+            case Command.PutObject put -> put.replica();
+            case Command.CompleteUpload complete -> complete.replica();
+            case Command.PutReplicaMarker put -> Optional.of(put.replica());
+            case Command.AmendReplica amend -> Optional.of(amend.replica());
+            case Command.RemoveReplica remove -> Optional.of(remove.replica());
+            default -> Optional.empty();
+        };
     }
 }

@@ -311,7 +311,7 @@ public final class RocksState implements ReplicatedState {
 
     /** Initializes the tables of commands and queries, which consist of about a thousand classes. */
     public static void preload() {
-        var unused = List.of(
+        var _ = List.of(
                 CommandBytes.of(new Command.RaiseFeatureLevel(FeatureLevel.SUPPORTED)),
                 EntryApplier.HANDLERS,
                 StateQueries.HANDLERS);

@@ -71,7 +71,7 @@ public final class LifecycleWindows {
                 .sorted(Comparator.comparingLong(Window::fromMillis))
                 .toList();
         for (Window window : ordered) {
-            Window last = merged.isEmpty() ? null : merged.get(merged.size() - 1);
+            Window last = merged.isEmpty() ? null : merged.getLast();
             if (last != null && window.fromMillis() <= last.toMillis()) {
                 merged.set(
                         merged.size() - 1, new Window(last.fromMillis(), Math.max(last.toMillis(), window.toMillis())));

@@ -133,7 +133,7 @@ final class DiskMonitor {
     void schedule() {
         scheduled = true;
         long nanos = context.settings().diskCheckInterval().toNanos();
-        var unused = thread.scheduleWithFixedDelay(
+        var _ = thread.scheduleWithFixedDelay(
                 () -> {
                     if (open != null || ++steps % 2 == 0) {
                         step();

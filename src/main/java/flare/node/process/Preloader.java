@@ -22,7 +22,7 @@ public final class Preloader {
 
     /** Starts the work unless it has already been started. Logging must be configured first. */
     public static void start() {
-        var unused = FINISHED.get();
+        var _ = FINISHED.get();
     }
 
     /**

@@ -156,7 +156,7 @@ final class FileKeys {
             // Only an explicit rotation changes the file key, because other processes may not have the static key yet.
             return masterKeys.isEmpty()
                     ? staticKeys.get().current()
-                    : findAny(masterKeys.get(masterKeys.size() - 1).fileKey()).orElseThrow();
+                    : findAny(masterKeys.getLast().fileKey()).orElseThrow();
         }
         try {
             check(masterKeys);

@@ -82,7 +82,7 @@ final class StripeRead {
 
     /** Releases the memory after the last range. The lease releases it if the download ends earlier. */
     void onClosed(ChunkRange range) {
-        if (range.equals(ranges.get(ranges.size() - 1))) {
+        if (range.equals(ranges.getLast())) {
             reconstruction.close();
         }
     }

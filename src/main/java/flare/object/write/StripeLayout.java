@@ -109,8 +109,8 @@ record StripeLayout(Coding coding, int shardBytes, int stripesInFlight) {
         if (storedBytes.isEmpty()) {
             return new StripeLayout(coding, limit, 1);
         }
-        long stripes = divideRoundingUp(storedBytes.get(), (long) coding.data() * limit);
-        long blocks = divideRoundingUp(storedBytes.get(), stripes * coding.data() * BlockCrcs.BLOCK_BYTES);
+        long stripes = Math.ceilDiv(storedBytes.get(), (long) coding.data() * limit);
+        long blocks = Math.ceilDiv(storedBytes.get(), stripes * coding.data() * BlockCrcs.BLOCK_BYTES);
         return new StripeLayout(coding, Math.toIntExact(blocks * BlockCrcs.BLOCK_BYTES), 1);
     }
 
@@ -126,11 +126,7 @@ record StripeLayout(Coding coding, int shardBytes, int stripesInFlight) {
 
     /** Returns the number of data shards in the zero-based stripe of a body of the given stored length. */
     int dataShards(int stripe, long storedBytes) {
-        long remaining = divideRoundingUp(storedBytes, shardBytes) - (long) stripe * coding.data();
+        long remaining = Math.ceilDiv(storedBytes, shardBytes) - (long) stripe * coding.data();
         return (int) Math.min(coding.data(), remaining);
-    }
-
-    private static long divideRoundingUp(long dividend, long divisor) {
-        return (dividend + divisor - 1) / divisor;
     }
 }

@@ -195,7 +195,7 @@ final class FormParser {
             throw malformed("A part of the form has a header line without a colon. Put an empty line between the "
                     + "headers and the content");
         }
-        headerLines.add((folded ? headerLines.remove(headerLines.size() - 1) + " " : "") + text.strip());
+        headerLines.add((folded ? headerLines.removeLast() + " " : "") + text.strip());
         return true;
     }
 

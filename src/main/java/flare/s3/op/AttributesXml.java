@@ -47,7 +47,7 @@ final class AttributesXml {
 
     /** Returns 0 for an empty page, as S3 does, because some clients keep paging until the marker is 0. */
     private static int lastPartNumber(List<ObjectPart> parts) {
-        return parts.isEmpty() ? 0 : parts.get(parts.size() - 1).number();
+        return parts.isEmpty() ? 0 : parts.getLast().number();
     }
 
     private static void writeParts(XmlWriter out, Page page, ObjectParts parts) {

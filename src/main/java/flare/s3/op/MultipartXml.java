@@ -60,7 +60,7 @@ final class MultipartXml {
             out.element("PartNumberMarker", Integer.toString(after));
             // As in S3, the marker is always present and is 0 on an empty page. Some clients page until it is 0.
             List<PartInfo> listed = page.parts();
-            int last = listed.isEmpty() ? 0 : listed.get(listed.size() - 1).number();
+            int last = listed.isEmpty() ? 0 : listed.getLast().number();
             out.element("NextPartNumberMarker", Integer.toString(last));
             out.element("MaxParts", Integer.toString(limit));
             out.element("IsTruncated", Boolean.toString(page.truncated()));
@@ -88,11 +88,11 @@ final class MultipartXml {
     private static UploadsMarker lastMarkers(UploadPage page) {
         List<UploadInfo> uploads = page.uploads();
         List<byte[]> prefixes = page.commonPrefixes();
-        byte[] prefix = prefixes.isEmpty() ? new byte[0] : prefixes.get(prefixes.size() - 1);
+        byte[] prefix = prefixes.isEmpty() ? new byte[0] : prefixes.getLast();
         if (uploads.isEmpty()) {
             return new UploadsMarker(prefix, Optional.empty());
         }
-        UploadInfo last = uploads.get(uploads.size() - 1);
+        UploadInfo last = uploads.getLast();
         byte[] key = last.key().text().getBytes(StandardCharsets.UTF_8);
         return Arrays.compareUnsigned(prefix, key) > 0
                 ? new UploadsMarker(prefix, Optional.empty())

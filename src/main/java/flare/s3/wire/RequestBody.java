@@ -89,7 +89,7 @@ public final class RequestBody {
 
     /** Runs the action when a streamed body has been read to its end, or has failed. */
     public void onEnd(Runnable action) {
-        var unused = settled.thenRun(action);
+        var _ = settled.thenRun(action);
     }
 
     public long received() {

@@ -107,7 +107,7 @@ final class ResponseBody implements BodySubscriber<ByteStream>, ByteStream {
     @Override
     public void close() {
         if (!ended) {
-            var unused = subscription.thenAccept(Flow.Subscription::cancel);
+            var _ = subscription.thenAccept(Flow.Subscription::cancel);
         }
     }
 

@@ -197,7 +197,7 @@ public final class S3Client {
         CompletableFuture<HttpResponse<ByteStream>> response = start(sign(request, routes.choose(request), payload)
                 .method(request.method(), body)
                 .build());
-        var unused = response.whenComplete((result, failure) -> body.cancel());
+        var _ = response.whenComplete((result, failure) -> body.cancel());
         try {
             body.send(content);
             return requireSuccess(read(request, await(response)));
@@ -288,8 +288,7 @@ public final class S3Client {
     /** Releases the connection of a request, even if its response has just arrived. */
     private static void abandon(CompletableFuture<HttpResponse<ByteStream>> response) {
         response.cancel(true);
-        var unused =
-                response.thenAccept(late -> Optional.ofNullable(late.body()).ifPresent(ByteStream::close));
+        var _ = response.thenAccept(late -> Optional.ofNullable(late.body()).ifPresent(ByteStream::close));
     }
 
     /**

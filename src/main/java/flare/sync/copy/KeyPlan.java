@@ -163,8 +163,7 @@ public record KeyPlan(String key, List<Step> steps) {
             }
             for (Version version : target) {
                 if (unmatched.containsKey(version.id())) {
-                    boolean isCurrent =
-                            version.id().equals(target.get(target.size() - 1).id());
+                    boolean isCurrent = version.id().equals(target.getLast().id());
                     if (version.isReplica()) {
                         steps.add(new Step.Remove(version, source.isEmpty() && isCurrent));
                     } else if (isCurrent

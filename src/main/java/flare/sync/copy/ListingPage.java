@@ -97,7 +97,7 @@ public record ListingPage(List<Entry> entries, Map<String, String> next) {
                 .ifPresent(key -> next.put("key-marker", lastKey.equals(Optional.of(key)) ? key : decode.apply(key)));
         text(root, "NextVersionIdMarker").ifPresent(id -> next.put("version-id-marker", id));
         if (next.isEmpty() && root.name().equals(OBJECTS_ROOT) && !entries.isEmpty()) {
-            next.put("marker", entries.get(entries.size() - 1).key());
+            next.put("marker", entries.getLast().key());
         }
         if (next.isEmpty()) {
             throw new InvalidListingException("The listing is truncated, but has no marker for the next page");

@@ -207,26 +207,25 @@ public final class Mirror {
         }
 
         private void runStep(String key, Step step) {
-            if (step instanceof Step.Copy copy) {
-                write(key, step, "It is not in Flare yet", () -> copier.copy(key, copy));
-                if (mode == Mode.PREDICT) {
-                    requireStorableDate(copy);
-                    copier.predict(key, copy);
+            switch (step) {
+                case Step.Copy copy -> {
+                    write(key, step, "It is not in Flare yet", () -> copier.copy(key, copy));
+                    if (mode == Mode.PREDICT) {
+                        requireStorableDate(copy);
+                        copier.predict(key, copy);
+                    }
                 }
-            } else if (step instanceof Step.Amend amend) {
-                write(key, step, "Its tags or lock differ", () -> sink.amend(key, amend.replica(), amend.wanted()));
-            } else if (step instanceof Step.CompareTagsAndLock compare) {
-                TagsAndLock wanted = source.readTagsAndLock(key, compare.version());
-                KeyPlan.amendments(key, compare.replica(), wanted, clock.instant())
-                        .forEach(amendment -> runStep(key, amendment));
-            } else if (step instanceof Step.CompareMetadata compare) {
-                copier.compare(key, compare);
-            } else if (step instanceof Step.CompareBytes compare) {
-                copier.compare(key, compare);
-            } else if (step instanceof Step.Remove remove) {
-                remove(key, remove);
-            } else if (step instanceof Step.Report report) {
-                listener.found(report.finding());
+                case Step.Amend amend ->
+                    write(key, step, "Its tags or lock differ", () -> sink.amend(key, amend.replica(), amend.wanted()));
+                case Step.CompareTagsAndLock compare -> {
+                    TagsAndLock wanted = source.readTagsAndLock(key, compare.version());
+                    KeyPlan.amendments(key, compare.replica(), wanted, clock.instant())
+                            .forEach(amendment -> runStep(key, amendment));
+                }
+                case Step.CompareMetadata compare -> copier.compare(key, compare);
+                case Step.CompareBytes compare -> copier.compare(key, compare);
+                case Step.Remove remove -> remove(key, remove);
+                case Step.Report report -> listener.found(report.finding());
             }
         }
 
@@ -288,17 +287,14 @@ public final class Mirror {
     }
 
     private static String versionId(Step step) {
-        if (step instanceof Step.Copy copy) {
-            return copy.version().id();
-        } else if (step instanceof Step.Amend amend) {
-            return amend.replica().id();
-        } else if (step instanceof Step.CompareTagsAndLock compare) {
-            return compare.version().id();
-        } else if (step instanceof Step.CompareMetadata compare) {
-            return compare.version().id();
-        } else if (step instanceof Step.CompareBytes compare) {
-            return compare.version().id();
-        }
-        return step instanceof Step.Remove remove ? remove.replica().id() : "";
+        return switch (step) {
+            case Step.Copy copy -> copy.version().id();
+            case Step.Amend amend -> amend.replica().id();
+            case Step.CompareTagsAndLock compare -> compare.version().id();
+            case Step.CompareMetadata compare -> compare.version().id();
+            case Step.CompareBytes compare -> compare.version().id();
+            case Step.Remove remove -> remove.replica().id();
+            case Step.Report _ -> "";
+        };
     }
 }

@@ -57,17 +57,13 @@ public record PartLayout(List<Long> sizes, boolean isOriginal) {
 
     /** Splits into parts of whole mebibytes, as most clients do. */
     static List<Long> equalParts(long totalBytes, int wantedParts) {
-        long wanted = ceilDiv(totalBytes, Math.max(1, wantedParts));
-        long needed = Math.max(MIN_PART_BYTES, ceilDiv(totalBytes, MAX_PARTS));
-        long partBytes = ceilDiv(Math.max(needed, Math.min(wanted, MAX_REQUEST_BYTES)), MIB) * MIB;
+        long wanted = Math.ceilDiv(totalBytes, Math.max(1, wantedParts));
+        long needed = Math.max(MIN_PART_BYTES, Math.ceilDiv(totalBytes, MAX_PARTS));
+        long partBytes = Math.ceilDiv(Math.max(needed, Math.min(wanted, MAX_REQUEST_BYTES)), MIB) * MIB;
         List<Long> sizes = new ArrayList<>();
         for (long offset = 0; offset < totalBytes || sizes.isEmpty(); offset += partBytes) {
             sizes.add(Math.min(partBytes, totalBytes - offset));
         }
         return sizes;
-    }
-
-    private static long ceilDiv(long dividend, long divisor) {
-        return (dividend + divisor - 1) / divisor;
     }
 }

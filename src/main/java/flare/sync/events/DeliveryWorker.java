@@ -281,7 +281,7 @@ public final class DeliveryWorker implements Worker {
                 .map(rules -> rules.replace(
                         bucket, rules.current(), metadata.readLocal(new ChangeQuery.GetSubscriptions(bucket))))
                 .ifPresent(command -> {
-                    var unused = metadata.start(command).whenComplete((done, failure) -> {
+                    var _ = metadata.start(command).whenComplete((done, failure) -> {
                         if (failure != null) {
                             LOG.debug("Cannot remove a finished subscription", failure);
                         }
@@ -343,7 +343,7 @@ public final class DeliveryWorker implements Worker {
 
     private void startSend(TargetChannel channel, Delivery.Send send) {
         // Composing turns an exception into an outcome, so that the event is retried instead of staying in flight.
-        var unused = CompletableFuture.completedStage(send)
+        var _ = CompletableFuture.completedStage(send)
                 .thenApply(this::render)
                 .thenCompose(channel::send)
                 .whenComplete((done, failure) -> {

@@ -54,7 +54,7 @@ final class ProgressSaver {
             CrashPoint.BEFORE_EVENT_CURSOR_SAVED.reached();
             CompletionStage<?> commit = metadata.start(new AdvanceSubscriptions(batch, term));
             inFlight.incrementAndGet();
-            var unused = commit.whenComplete((done, failure) -> {
+            var _ = commit.whenComplete((done, failure) -> {
                 if (failure != null) {
                     LOG.debug("Cannot save the progress of notifications", failure);
                 }

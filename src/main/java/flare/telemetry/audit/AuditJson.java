@@ -55,22 +55,19 @@ final class AuditJson {
     }
 
     private static void write(JsonGenerator out, String name, Object value) throws IOException {
-        if (value instanceof Long number) {
-            out.writeNumberField(name, number);
-        } else if (value instanceof Boolean flag) {
-            out.writeBooleanField(name, flag);
-        } else if (value instanceof AuditApi api) {
-            out.writeStringField(name, api.jsonName);
-        } else if (value instanceof Supplier<?> late) {
-            writeText(out, name, (String) late.get());
-        } else if (value instanceof List<?> objects) {
-            out.writeArrayFieldStart(name);
-            for (Object object : objects) {
-                writeObject(out, (AuditEntry.DeletedObject) object);
+        switch (value) {
+            case Long number -> out.writeNumberField(name, number);
+            case Boolean flag -> out.writeBooleanField(name, flag);
+            case AuditApi api -> out.writeStringField(name, api.jsonName);
+            case Supplier<?> late -> writeText(out, name, (String) late.get());
+            case List<?> objects -> {
+                out.writeArrayFieldStart(name);
+                for (Object object : objects) {
+                    writeObject(out, (AuditEntry.DeletedObject) object);
+                }
+                out.writeEndArray();
             }
-            out.writeEndArray();
-        } else {
-            writeText(out, name, (String) value);
+            default -> writeText(out, name, (String) value);
         }
     }
 

@@ -141,7 +141,7 @@ final class LineQueue {
             if (lastAttempt) {
                 return false;
             }
-            var unused = closing.await(backoffMillis, TimeUnit.MILLISECONDS);
+            var _ = closing.await(backoffMillis, TimeUnit.MILLISECONDS);
             backoffMillis = Math.min(2 * backoffMillis, MAX_BACKOFF.toMillis());
         }
     }

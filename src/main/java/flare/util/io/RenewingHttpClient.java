@@ -60,7 +60,7 @@ public final class RenewingHttpClient {
             status.complete(head.statusCode());
             return HttpResponse.BodySubscribers.discarding();
         });
-        var unused = exchange.whenComplete((response, failure) -> {
+        var _ = exchange.whenComplete((response, failure) -> {
             if (failure != null && FlareException.rootMessage(failure).contains(MALFORMED_204)) {
                 status.complete(204);
             } else if (failure != null) {
@@ -69,7 +69,7 @@ public final class RenewingHttpClient {
         });
         CompletableFuture<Integer> result = status.thenCompose(code -> exchange.handle((response, failure) -> code)
                 .completeOnTimeout(code, BODY_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS));
-        var unusedCleanup = result.whenComplete((code, failure) -> {
+        var _ = result.whenComplete((code, failure) -> {
             if (!exchange.isDone()) {
                 exchange.cancel(true);
             }

@@ -98,7 +98,7 @@ public final class BufferPool {
     /** Like {@link #copyOf}, but may use a slightly longer array, so that elements of any length are pooled. */
     public static ByteString paddedCopyOf(ByteBuffer source) {
         int length = source.remaining();
-        byte[] array = take(length < MIN_BYTES ? length : (length + STEP_BYTES - 1) / STEP_BYTES * STEP_BYTES);
+        byte[] array = take(length < MIN_BYTES ? length : Math.ceilDiv(length, STEP_BYTES) * STEP_BYTES);
         source.get(array, 0, length);
         return track(array, ByteString.fromArrayUnsafe(array, 0, length));
     }

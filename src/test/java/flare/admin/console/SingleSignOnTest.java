@@ -148,7 +148,7 @@ class SingleSignOnTest {
                 assertThat(anna.get(path).text()).isEqualTo("content");
                 Response link = post(anna, "share", Map.of("bucket", "photos", "key", key, "seconds", 604_800));
                 links.add(require(link).json().path("url").asText());
-                assertThat(server.open(links.get(links.size() - 1)).text()).isEqualTo("content");
+                assertThat(server.open(links.getLast()).text()).isEqualTo("content");
             }
             assertThat(server.open(links.get(0).replace("/plain", "/a")).status())
                     .isEqualTo(403);

@@ -193,7 +193,7 @@ final class FixedMetadata implements Metadata {
                     .map(name -> new Query.BucketSpace(new BucketName(name), "", 7, 4_000, 2, 600, 1, 70, Quota.NONE))
                     .limit(list.limit())
                     .toList();
-            String last = page.get(page.size() - 1).name().value();
+            String last = page.getLast().name().value();
             return new Query.BucketSpacePage(
                     counted, page, last.equals("c-bucket") ? Optional.empty() : Optional.of(last));
         }

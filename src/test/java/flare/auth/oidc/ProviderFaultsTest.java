@@ -71,7 +71,9 @@ class ProviderFaultsTest extends ProviderFixture {
 
     @Test
     void limitsTheSizeAndDurationOfResponses() {
-        mock.replace("/keys", exchange -> MockProvider.respond(exchange, 200, " ".repeat(ProviderClient.MAX_BODY_BYTES + 1)));
+        mock.replace(
+                "/keys",
+                exchange -> MockProvider.respond(exchange, 200, " ".repeat(ProviderClient.MAX_BODY_BYTES + 1)));
         assertFails(subject(providers("")), UNAVAILABLE, "larger than 1048576 bytes");
 
         mock.replace(DISCOVERY, exchange -> {

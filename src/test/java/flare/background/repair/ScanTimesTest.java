@@ -125,7 +125,7 @@ class ScanTimesTest {
                         .join();
                 assertThat(page).isNotEmpty();
                 listed += page.size();
-                after = Optional.of(page.get(page.size() - 1));
+                after = Optional.of(page.getLast());
             }
         }
 

@@ -272,7 +272,7 @@ class ChunkStoreModelTest {
             do {
                 page = StoreFixture.await(store.inventory(after, 3));
                 listed.addAll(page);
-                after = listed.isEmpty() ? Optional.empty() : Optional.of(listed.get(listed.size() - 1));
+                after = listed.isEmpty() ? Optional.empty() : Optional.of(listed.getLast());
             } while (page.size() == 3);
             assertThat(listed).containsExactlyElementsOf(model.keySet());
         }

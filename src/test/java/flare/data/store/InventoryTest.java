@@ -126,7 +126,7 @@ class InventoryTest {
 
         List<ChunkId> listed = new ArrayList<>(inventory.page(Optional.empty(), 5, () -> List.copyOf(packed)));
         while (listed.size() < chunks.size()) {
-            ChunkId last = listed.get(listed.size() - 1);
+            ChunkId last = listed.getLast();
             assertThat(listed.addAll(
                             inventory.page(Optional.of(last), 5, () -> List.copyOf(packed.tailSet(last, false)))))
                     .isTrue();
@@ -138,7 +138,7 @@ class InventoryTest {
 
     /** Reads the next page, and returns false at the end. */
     private static boolean readOn(Inventory inventory, List<ChunkId> read) throws IOException {
-        Optional<ChunkId> last = read.isEmpty() ? Optional.empty() : Optional.of(read.get(read.size() - 1));
+        Optional<ChunkId> last = read.isEmpty() ? Optional.empty() : Optional.of(read.getLast());
         return read.addAll(inventory.page(last, 1, List::of));
     }
 
@@ -168,7 +168,7 @@ class InventoryTest {
             page = inventory.page(after, limit, List::of);
             assertThat(page.size()).isLessThanOrEqualTo(limit);
             all.addAll(page);
-            after = page.isEmpty() ? after : Optional.of(page.get(page.size() - 1));
+            after = page.isEmpty() ? after : Optional.of(page.getLast());
         } while (page.size() == limit);
         return all;
     }

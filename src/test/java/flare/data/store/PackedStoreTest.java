@@ -90,7 +90,7 @@ class PackedStoreTest {
 
     /** Flips a bit in the data of the first copy in the newest pack. */
     private void damage() throws IOException {
-        Path pack = packs().get(packs().size() - 1);
+        Path pack = packs().getLast();
         byte[] bytes = disk.bytes(pack);
         bytes[200] ^= 1;
         disk.replace(pack, bytes);
@@ -258,7 +258,7 @@ class PackedStoreTest {
             while (!page.isEmpty()) {
                 assertThat(page).hasSizeLessThanOrEqualTo(limit);
                 listed.addAll(page);
-                page = await(store.inventory(Optional.of(page.get(page.size() - 1)), limit));
+                page = await(store.inventory(Optional.of(page.getLast()), limit));
             }
             assertThat(listed).isEqualTo(all);
         }

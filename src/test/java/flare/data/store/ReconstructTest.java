@@ -53,7 +53,7 @@ class ReconstructTest {
         shards.clear();
         for (int length : new int[] {700_001, 700_001, 70_003}) {
             shards.add(bytes(random, length));
-            parity.update(ByteString.fromArray(shards.get(shards.size() - 1)));
+            parity.update(ByteString.fromArray(shards.getLast()));
             parity.endShard();
         }
         parity.finish().forEach(shard -> shards.add(shard.toArray()));

@@ -98,7 +98,7 @@ class LogDamageTest {
         }
         // Increase the length, so that the entry extends into the following bytes.
         bytes[lengthEnd] |= (byte) Integer.highestOneBit(~bytes[lengthEnd] & 0x7f);
-        byte[] damaged = zerosFollow ? bytes : Arrays.copyOf(bytes, bounds.get(bounds.size() - 1));
+        byte[] damaged = zerosFollow ? bytes : Arrays.copyOf(bytes, bounds.getLast());
         Files.write(log, damaged);
 
         assertRefusedUntouched(log, damaged);
@@ -117,7 +117,7 @@ class LogDamageTest {
         Path log = openLog();
         byte[] bytes = Files.readAllBytes(log);
         List<Integer> bounds = SegmentBytes.bounds(bytes);
-        int end = bounds.get(bounds.size() - 1);
+        int end = bounds.getLast();
         byte[] data = new byte[3 * SECTOR];
         Arrays.fill(data, (byte) 'x');
         byte[] entry = SegmentBytes.entry(bounds.size() - 1, data);

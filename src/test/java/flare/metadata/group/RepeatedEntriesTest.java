@@ -128,7 +128,7 @@ class RepeatedEntriesTest {
         }
 
         void sendSnapshot(long term, LogEntryProto configuration) throws Exception {
-            var unused = send(
+            var _ = send(
                     RaftServerProtocolServiceGrpc.getInstallSnapshotMethod(),
                     InstallSnapshotRequestProto.newBuilder()
                             .setServerRequest(header())

@@ -62,7 +62,7 @@ abstract class MetadataActorFixture {
     }
 
     static void send(ActorRef<MetadataActor.Message> actor, Command<?> command) {
-        var unused = tell(actor, command);
+        var _ = tell(actor, command);
     }
 
     static CompletableFuture<Object> tell(ActorRef<MetadataActor.Message> actor, Command<?> command) {

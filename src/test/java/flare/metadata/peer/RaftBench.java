@@ -72,7 +72,7 @@ final class RaftBench {
         for (long i = 0; System.nanoTime() - start < time.toNanos(); i++) {
             slots.acquire();
             long began = System.nanoTime();
-            var unused = operation.apply(i).whenComplete((ok, failure) -> {
+            var _ = operation.apply(i).whenComplete((ok, failure) -> {
                 if (failure != null) {
                     failures.incrementAndGet();
                 }

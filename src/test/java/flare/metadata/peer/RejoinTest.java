@@ -274,7 +274,7 @@ class RejoinTest {
                 DiskProcess c = new DiskProcess(root.resolve("c"), 2, settings.get(2))) {
             startTogether(a, b, c);
             awaitSettled(a, b, c);
-            var unused = load.scheduleWithFixedDelay(() -> c.submitPut("load", 0), 0, 20, TimeUnit.MILLISECONDS);
+            var _ = load.scheduleWithFixedDelay(() -> c.submitPut("load", 0), 0, 20, TimeUnit.MILLISECONDS);
             for (int round = 0; round < Integer.getInteger("storm.join-rounds", 9); round++) {
                 DiskProcess leader = random.nextBoolean() ? a : b;
                 makeLeader(leader);

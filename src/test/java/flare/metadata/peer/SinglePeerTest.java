@@ -191,7 +191,7 @@ public class SinglePeerTest {
         RaftMetadata metadata = startReady();
         states().failCheckpoints(new IllegalStateException("injected failure"));
         for (int i = 1; i <= 20; i++) {
-            var unused = create(metadata, i);
+            var _ = create(metadata, i);
         }
 
         await().until(() -> cluster.failures.containsKey(PEER));

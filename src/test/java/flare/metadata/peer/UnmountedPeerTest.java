@@ -131,7 +131,7 @@ class UnmountedPeerTest {
                 .usePlaintext()
                 .build();
         try {
-            var unused = ClientCalls.blockingUnaryCall(
+            var _ = ClientCalls.blockingUnaryCall(
                     channel,
                     RaftServerProtocolServiceGrpc.getInstallSnapshotMethod(),
                     CallOptions.DEFAULT.withDeadlineAfter(30, SECONDS),

@@ -181,9 +181,7 @@ final class ModelBucket {
             throw versions.isEmpty()
                     ? new FlareException(Fault.NO_SUCH_KEY, "key")
                     : FlareException.ofDeleteMarker(
-                            Fault.NO_SUCH_KEY,
-                            "key",
-                            versions.get(versions.size() - 1).info().versionId());
+                            Fault.NO_SUCH_KEY, "key", versions.getLast().info().versionId());
         }
         return current;
     }
@@ -203,7 +201,7 @@ final class ModelBucket {
         List<Version> versions = of(version.info().key());
         versions.removeIf(old -> old.info().version() == version.info().version());
         if (replicationRevision() != 0 && !versions.isEmpty()) {
-            Version newest = versions.get(versions.size() - 1);
+            Version newest = versions.getLast();
             ObjectInfo info = newest.info();
             if (info.version() < version.info().version() && !info.mark().deleteMarker()) {
                 versions.set(

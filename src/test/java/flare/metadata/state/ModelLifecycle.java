@@ -179,6 +179,6 @@ final class ModelLifecycle {
         boolean more = aged.size() > list.limit();
         List<Query.LifecycleBucket> page = more ? aged.subList(0, list.limit()) : aged;
         return new Query.LifecycleBuckets(
-                page, entry.now(), more ? Optional.of(page.get(page.size() - 1).id()) : Optional.empty());
+                page, entry.now(), more ? Optional.of(page.getLast().id()) : Optional.empty());
     }
 }

@@ -332,7 +332,7 @@ final class ModelQueries {
         return new Query.BucketPage(
                 page,
                 following.size() > page.size()
-                        ? Optional.of(page.get(page.size() - 1).name().value())
+                        ? Optional.of(page.getLast().name().value())
                         : Optional.empty());
     }
 

@@ -52,7 +52,7 @@ final class ModelSpace {
                     .toList();
             boolean more = page.size() == left;
             left -= page.size();
-            position = more ? page.get(page.size() - 1) : new byte[0];
+            position = more ? page.getLast() : new byte[0];
             phase += more ? 0 : 1;
         }
         return !isCounted();
@@ -156,7 +156,7 @@ final class ModelSpace {
                 isCounted(),
                 page,
                 following.size() > page.size()
-                        ? Optional.of(page.get(page.size() - 1).name().value())
+                        ? Optional.of(page.getLast().name().value())
                         : Optional.empty());
     }
 

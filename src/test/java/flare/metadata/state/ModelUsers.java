@@ -371,7 +371,7 @@ final class ModelUsers {
         return new Query.UserPage(
                 page,
                 page.size() < following.size()
-                        ? Optional.of(page.get(page.size() - 1).name().value())
+                        ? Optional.of(page.getLast().name().value())
                         : Optional.empty());
     }
 }

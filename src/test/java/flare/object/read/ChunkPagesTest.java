@@ -97,7 +97,7 @@ class ChunkPagesTest {
             BlobId blob = part.chunk().id().blob();
             long offset = part.chunk().id().ordinal() * chunkBytes.getOrDefault(blob, 0L)
                     + part.wanted().offset();
-            Slice last = runs.isEmpty() ? null : runs.get(runs.size() - 1);
+            Slice last = runs.isEmpty() ? null : runs.getLast();
             if (last != null && last.blob().equals(blob) && last.offset() + last.length() == offset) {
                 runs.set(
                         runs.size() - 1,

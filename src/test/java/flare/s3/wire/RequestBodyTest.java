@@ -40,7 +40,7 @@ final class RequestBodyTest {
         for (int i = 0; i < 200; i++) {
             runs.set(0);
             RequestBody body = body(CompletableFuture.completedFuture(ByteString.fromString("12345")));
-            var unused = body.bytes().runWith(Sink.cancelled(), MATERIALIZER);
+            var _ = body.bytes().runWith(Sink.cancelled(), MATERIALIZER);
             body.settle(MATERIALIZER).toCompletableFuture().get(10, TimeUnit.SECONDS);
             assertThat(runs).as("round %d", i).hasValue(1);
         }

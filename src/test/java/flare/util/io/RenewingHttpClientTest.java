@@ -59,7 +59,9 @@ class RenewingHttpClientTest {
     }
 
     private void assertSucceeds(RecordingWebhook server) {
-        assertThat(client.sendForStatus(requestTo(server))).succeedsWithin(TIMEOUT).isEqualTo(200);
+        assertThat(client.sendForStatus(requestTo(server)))
+                .succeedsWithin(TIMEOUT)
+                .isEqualTo(200);
     }
 
     private static HttpRequest requestTo(RecordingWebhook server) {

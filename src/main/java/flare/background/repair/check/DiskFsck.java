@@ -158,7 +158,7 @@ public final class DiskFsck {
         List<ChunkRecord> records = read(new Query.ScanChunks(after, batch));
         Optional<ChunkId> last = records.size() < batch
                 ? Optional.empty()
-                : Optional.of(records.get(records.size() - 1).id());
+                : Optional.of(records.getLast().id());
         Map<ChunkId, SeenChunk> page = new LinkedHashMap<>();
         records.forEach(chunk -> page.put(chunk.id(), new SeenChunk(chunk)));
         walks.forEach(walk -> comparison.compare(walk, page, last));

@@ -68,7 +68,7 @@ final class InventoryWalk {
             List<ChunkId> page = nextPage(node);
             buffered.addAll(page);
             ended = page.size() < batch;
-            after = page.isEmpty() ? after : Optional.of(page.get(page.size() - 1));
+            after = page.isEmpty() ? after : Optional.of(page.getLast());
         } catch (DataNodeException | FlareException e) {
             fail(after.map(chunk -> "not checked after chunk " + chunk + ": ").orElse("") + e.getMessage());
         }

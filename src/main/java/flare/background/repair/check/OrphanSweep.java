@@ -288,7 +288,7 @@ public final class OrphanSweep implements Worker {
             node = null;
             advancePhaseIfDone();
         } else {
-            visit.after = Optional.of(page.get(page.size() - 1));
+            visit.after = Optional.of(page.getLast());
             save(visit);
         }
         return new Step.Busy(bytes);

@@ -196,7 +196,7 @@ public class ReclaimWorker implements Worker {
                     // Ignore the result, because the freed copy is gone either way. After a metadata restore, the node
                     // may still hold a newer, unrecorded copy. The orphan sweep handles that copy once the FREED row is
                     // cleared.
-                    var unused = calls.get(i).join();
+                    var _ = calls.get(i).join();
                     deleted.add(due.get(i));
                 } catch (CompletionException | CancellationException e) {
                     Throwable cause = FlareException.unwrap(e);
@@ -352,7 +352,7 @@ public class ReclaimWorker implements Worker {
             cursors.remove(node);
             walked.add(node);
         } else {
-            cursors.put(node, one.rows.get(one.rows.size() - 1).chunk());
+            cursors.put(node, one.rows.getLast().chunk());
         }
         return !lastPage && responding;
     }

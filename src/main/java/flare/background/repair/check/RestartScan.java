@@ -167,7 +167,7 @@ final class RestartScan {
                     .forEach(visit.unlisted::add);
         });
         atEnd = page.size() < batch;
-        after = atEnd ? after : Optional.of(page.get(page.size() - 1).id());
+        after = atEnd ? after : Optional.of(page.getLast().id());
     }
 
     /** Reads the node's inventory up to the end of the page. Returns false if the call must be retried. */
@@ -180,7 +180,7 @@ final class RestartScan {
                 if (visit.listed.size() < batch) {
                     return true;
                 }
-                visit.readTo = Optional.of(visit.listed.get(visit.listed.size() - 1));
+                visit.readTo = Optional.of(visit.listed.getLast());
             }
             return true;
         } catch (DataNodeException e) {

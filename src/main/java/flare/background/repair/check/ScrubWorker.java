@@ -165,7 +165,7 @@ final class ScrubWorker implements Worker {
         metrics.add(found);
         done += found.copies();
         if (!taken.isEmpty()) {
-            now = now.advance(taken.get(taken.size() - 1).id(), found);
+            now = now.advance(taken.getLast().id(), found);
         }
         state = now;
         left = Math.max(0, held.copies - now.pass().copies());

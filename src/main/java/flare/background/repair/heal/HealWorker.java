@@ -159,7 +159,7 @@ public final class HealWorker implements Worker {
         long took = now - stepBeganNanos;
         stepBeganNanos = now;
         aheadNanos += evacuated ? took : -took * (evacuation.isUrgent() ? URGENT_SHARE : 1);
-        aheadNanos = Math.max(-MAX_AHEAD_NANOS, Math.min(MAX_AHEAD_NANOS, aheadNanos));
+        aheadNanos = Math.clamp(aheadNanos, -MAX_AHEAD_NANOS, MAX_AHEAD_NANOS);
         return aheadNanos < 0;
     }
 
@@ -210,7 +210,7 @@ public final class HealWorker implements Worker {
                 }
             }
             // Skip to the next node, because an unreachable node may have more than a page of rows.
-            NodeId last = rows.get(rows.size() - 1).node();
+            NodeId last = rows.getLast().node();
             rows = metadata.read(new Query.ListPending(new NodeId(last.value() + 1), settings.batch()));
         }
         if (!ended && !silent.isEmpty()) {

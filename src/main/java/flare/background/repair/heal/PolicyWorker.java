@@ -70,8 +70,8 @@ public final class PolicyWorker implements Worker {
         }
         left = Math.max(0, left - chunks.size());
         boolean last = chunks.size() < batch;
-        note = last ? "" : "at " + chunks.get(chunks.size() - 1);
-        save(last ? "" : chunks.get(chunks.size() - 1).toString(), last ? WALKED : WALKING, state.started());
+        note = last ? "" : "at " + chunks.getLast();
+        save(last ? "" : chunks.getLast().toString(), last ? WALKED : WALKING, state.started());
         return new Step.Busy(0);
     }
 

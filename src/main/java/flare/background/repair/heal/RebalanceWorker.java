@@ -227,8 +227,8 @@ public final class RebalanceWorker implements Worker {
         // Plan each stripe at its last shard, so that the scan position is never inside a stripe.
         Map<ChunkId, Stripe> stripesByLastShard = new HashMap<>();
         Stripe.allOf(page)
-                .forEach(stripe -> stripesByLastShard.put(
-                        stripe.shards().get(stripe.shards().size() - 1).id(), stripe));
+                .forEach(stripe ->
+                        stripesByLastShard.put(stripe.shards().getLast().id(), stripe));
         for (ChunkRecord chunk : page) {
             Stripe stripe = stripesByLastShard.get(chunk.id());
             if (stripe == null && chunk.shard().isPresent()) {

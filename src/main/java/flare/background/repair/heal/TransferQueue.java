@@ -61,7 +61,7 @@ final class TransferQueue {
     <T> CompletionStage<T> submit(NodeId target, List<NodeId> sources, long bytes, Supplier<CompletionStage<T>> work) {
         Transfer transfer = enqueue(target, sources, bytes);
         CompletableFuture<T> result = new CompletableFuture<>();
-        var unused = transfer.start
+        var _ = transfer.start
                 .thenCompose(due -> result.isCancelled() ? result : work.get())
                 .whenComplete((value, failure) -> {
                     release(transfer);

@@ -109,7 +109,7 @@ public final class ZoneCheckWorker implements Worker {
         if (page.size() < settings.batch()) {
             metadata.submit(new Command.SaveCursor(name(), WorkerCursor.zonesConfirmed(scanning), term));
         } else {
-            after = Optional.of(page.get(page.size() - 1).id());
+            after = Optional.of(page.getLast().id());
         }
         return new Step.Busy(0);
     }

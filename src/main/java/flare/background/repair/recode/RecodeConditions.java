@@ -212,7 +212,7 @@ public final class RecodeConditions {
             if (found || page.size() < settings.batch()) {
                 return found;
             }
-            from = page.get(page.size() - 1).id().ordinal() + 1;
+            from = page.getLast().id().ordinal() + 1;
         }
     }
 }

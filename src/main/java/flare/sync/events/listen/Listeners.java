@@ -140,7 +140,7 @@ public final class Listeners {
             List<BucketChange> changes = page.changes();
             return changes.isEmpty()
                     ? Optional.empty()
-                    : Optional.of(Pair.create(position.after(changes.get(changes.size() - 1)), changes));
+                    : Optional.of(Pair.create(position.after(changes.getLast()), changes));
         }
 
         /**

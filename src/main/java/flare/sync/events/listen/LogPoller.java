@@ -56,7 +56,7 @@ final class LogPoller {
     CompletableFuture<Optional<ChangePage>> awaitPage(Cursor position) {
         CompletableFuture<Optional<ChangePage>> page = new CompletableFuture<>();
         boolean isFirst = add(position, page);
-        var unused = page.thenRun(() -> remove(position, page));
+        var _ = page.thenRun(() -> remove(position, page));
         if (isFirst) {
             read(position);
         }

@@ -90,7 +90,7 @@ final class ReaderSlots {
         }
 
         void onClose(Runnable action) {
-            var unused = closed.thenRun(action);
+            var _ = closed.thenRun(action);
         }
 
         boolean isClosed() {

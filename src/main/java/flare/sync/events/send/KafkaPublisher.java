@@ -128,7 +128,7 @@ final class KafkaPublisher implements Publisher {
         EventMessage message = send.message();
         ProducerRecord<String, byte[]> record = new ProducerRecord<>(topic, message.key(), message.body());
         record.headers().add(EventMessage.ID_HEADER, message.id().getBytes(StandardCharsets.UTF_8));
-        var unused = producer.send(record, (position, failure) -> {
+        var _ = producer.send(record, (position, failure) -> {
             if (failure == null) {
                 send.acknowledge();
             } else if (failure instanceof TimeoutException) {

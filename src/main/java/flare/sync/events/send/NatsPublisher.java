@@ -125,7 +125,7 @@ final class NatsPublisher implements Publisher {
         // A stream discards repeated ids across all of its subjects, and two targets may share a stream.
         PublishOptions options =
                 PublishOptions.builder().messageId(message.id() + "@" + subject).build();
-        var unused = jetStream
+        var _ = jetStream
                 .get()
                 .publishAsync(subject, headers, message.body(), options)
                 .whenComplete((ack, failure) -> {

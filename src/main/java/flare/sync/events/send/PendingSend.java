@@ -16,11 +16,11 @@ record PendingSend(EventMessage message, CompletableFuture<Void> result) {
 
     /** Runs the action after any outcome. */
     void onCompletion(Runnable action) {
-        var unused = result.whenComplete((done, failure) -> action.run());
+        var _ = result.whenComplete((done, failure) -> action.run());
     }
 
     void onTimeout(Runnable action) {
-        var unused = result.whenComplete((done, failure) -> {
+        var _ = result.whenComplete((done, failure) -> {
             if (failure instanceof TimeoutException) {
                 action.run();
             }

@@ -86,7 +86,7 @@ final class WebhookPublisher implements Publisher {
     private void exchange(HttpRequest request, PendingSend send, boolean mayRepeat) {
         CompletableFuture<Integer> status = client.sendForStatus(request);
         send.onTimeout(() -> status.cancel(true));
-        var unused = status.whenComplete((code, failure) -> {
+        var _ = status.whenComplete((code, failure) -> {
             if (failure == null) {
                 complete(send, code);
             } else if (mayRepeat

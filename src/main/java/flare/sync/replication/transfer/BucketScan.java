@@ -48,14 +48,14 @@ public record BucketScan(Optional<ObjectKey> after, Optional<PartialKey> partial
         if (page.next().isEmpty()) {
             return new Batch(versions, Optional.empty());
         }
-        ObjectKey incomplete = versions.get(versions.size() - 1).key();
+        ObjectKey incomplete = versions.getLast().key();
         versions.removeIf(version -> version.key().equals(incomplete));
         return versions.isEmpty()
                 ? readPartial(bucket, new PartialKey(incomplete, 0))
                 : new Batch(
                         versions,
-                        Optional.of(new BucketScan(
-                                Optional.of(versions.get(versions.size() - 1).key()))));
+                        Optional.of(
+                                new BucketScan(Optional.of(versions.getLast().key()))));
     }
 
     /**

@@ -137,7 +137,7 @@ record FlareDestination(LocalBucket local, RemoteBucket remote, Clock clock) imp
                                 : version);
             }
             markers = page.next();
-            String lastKey = versions.get(versions.size() - 1).key().text();
+            String lastKey = versions.getLast().key().text();
             if (markers.isEmpty()
                     || KeyVersions.KEY_ORDER.compare(markers.getOrDefault("key-marker", ""), lastKey) > 0) {
                 break;

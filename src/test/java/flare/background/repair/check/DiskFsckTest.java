@@ -184,8 +184,8 @@ class DiskFsckTest {
 
         assertThat(all.stream().flatMap(line -> line.damaged().stream()).map(DiskReport.Damaged::key))
                 .containsExactlyInAnyOrder("0", "1", "2", "3", "4");
-        assertThat(all.get(all.size() - 1).coversAll()).isTrue();
-        assertThat(all.remove(all.size() - 1))
+        assertThat(all.getLast().coversAll()).isTrue();
+        assertThat(all.removeLast())
                 .matches(last -> last.finished() && !last.first().isEmpty());
         assertThat(all)
                 .isNotEmpty()

@@ -31,7 +31,7 @@ class PullTargetsTest {
     @Test
     void aHungTargetIsWaitedForOnlyAsLongAsItIsHealthy() {
         world.put("key", 12, 3, 1, 2);
-        var unused = allPulling.thenRunAsync(
+        var _ = allPulling.thenRunAsync(
                 () -> world.node(3).up = false, CompletableFuture.delayedExecutor(100, TimeUnit.MILLISECONDS));
         long began = System.nanoTime();
         HealWorker heal = world.heal(world.metadata, world.placement());

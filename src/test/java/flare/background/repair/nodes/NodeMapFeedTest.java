@@ -53,6 +53,6 @@ class NodeMapFeedTest {
         metadata.submit(new Command.SetClusterSettings(Optional.of(2), Optional.empty()))
                 .toCompletableFuture()
                 .join();
-        Awaitility.await().until(() -> choices.get(choices.size() - 1).wantedCopies() == 2);
+        Awaitility.await().until(() -> choices.getLast().wantedCopies() == 2);
     }
 }

@@ -164,7 +164,7 @@ class SendersTest {
                 await("a new connection")
                         .ignoreException(SocketTimeoutException.class)
                         .untilAsserted(() -> {
-                            var unused = sender.send(EVENT);
+                            var _ = sender.send(EVENT);
                             server.accept().close();
                         });
             }
