@@ -136,7 +136,7 @@ public final class FlareExtension implements BeforeAllCallback, BeforeEachCallba
 
     private TemporaryServer server() {
         synchronized (SERVERS) {
-            return SERVERS.computeIfAbsent(settings, unused -> {
+            return SERVERS.computeIfAbsent(settings, _ -> {
                 if (SERVERS.size() >= MAX_SERVERS) {
                     throw new IllegalStateException(
                             "The tests use more than " + MAX_SERVERS

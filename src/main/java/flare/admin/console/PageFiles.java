@@ -112,7 +112,8 @@ final class PageFiles {
         return known != null ? Optional.of(known) : readBundled(name, type);
     }
 
-    private Optional<PageFile> readBundled(String name, String type) {
+    @SuppressWarnings("deprecation") // URI.resolve does not work for jar: URLs.
+private Optional<PageFile> readBundled(String name, String type) {
         if (bundledIndex.isEmpty()) {
             return Optional.empty();
         }

@@ -72,7 +72,7 @@ public final class RestoreAdministration {
                 }
             }
         }
-        keys.sort(Comparator.comparing((RestorePreview.Key key) -> ACTION_ORDER.indexOf(key.action()))
+        keys.sort(Comparator.comparingInt((RestorePreview.Key key) -> ACTION_ORDER.indexOf(key.action()))
                 .thenComparing(RestorePreview.Key::key));
         return new RestorePreview(
                 history.name().value(),

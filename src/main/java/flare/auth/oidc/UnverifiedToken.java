@@ -153,7 +153,7 @@ final class UnverifiedToken {
                         return Date.from(now);
                     }
 
-                    /** The library counts a claim as present even if its value is null. */
+                    // The library counts a claim as present even if its value is null.
                     @Override
                     public void verify(JWTClaimsSet claims, SecurityContext context) throws BadJWTException {
                         super.verify(claims, context);

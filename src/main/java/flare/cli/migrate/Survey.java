@@ -92,18 +92,14 @@ final class Survey {
     }
 
     private static long estimateTagBytes(Step step) {
-        if (step instanceof Step.Copy copy) {
-            return estimateTagBytes(copy.version().tagsAndLock());
-        } else if (step instanceof Step.Amend amend) {
-            return estimateTagBytes(amend.replica().tagsAndLock()) + estimateTagBytes(amend.wanted());
-        } else if (step instanceof Step.CompareTagsAndLock compare) {
-            return estimateTagBytes(compare.replica().tagsAndLock());
-        } else if (step instanceof Step.CompareMetadata compare) {
-            return 2 * estimateTagBytes(compare.replica().tagsAndLock());
-        }
-        return step instanceof Step.Remove remove
-                ? estimateTagBytes(remove.replica().tagsAndLock())
-                : 0;
+        return switch (step) {
+case Step.Copy copy -> estimateTagBytes(copy.version().tagsAndLock());
+case Step.Amend amend -> estimateTagBytes(amend.replica().tagsAndLock()) + estimateTagBytes(amend.wanted());
+case Step.CompareTagsAndLock compare -> estimateTagBytes(compare.replica().tagsAndLock());
+case Step.CompareMetadata compare -> 2 * estimateTagBytes(compare.replica().tagsAndLock());
+case Step.Remove remove -> estimateTagBytes(remove.replica().tagsAndLock());
+case Step.CompareBytes _, Step.Report _ -> 0;
+};
     }
 
     private static long estimateTagBytes(@Nullable TagsAndLock state) {

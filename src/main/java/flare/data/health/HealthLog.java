@@ -52,7 +52,7 @@ final class HealthLog {
             } else if (view.health() == Health.UNHEALTHY && !reported.containsKey(id)) {
                 boolean isUnexpected = running.remove(id) && !view.reason().equals(Prober.STOPPING);
                 long due = dueNanos.computeIfAbsent(
-                        id, unused -> now + (isUnexpected ? SETTLE_TIME : START_TIME).toNanos());
+                        id, _ -> now + (isUnexpected ? SETTLE_TIME : START_TIME).toNanos());
                 if (now - due >= 0) {
                     report(view, views);
                 }

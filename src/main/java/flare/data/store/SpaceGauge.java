@@ -78,7 +78,7 @@ final class SpaceGauge {
 
     /** Shares the accounting with the other gauges of the device until {@link #close}. */
     void share(String device) {
-        Set<SpaceGauge> gauges = BY_DEVICE.computeIfAbsent(device, unused -> new CopyOnWriteArraySet<>());
+        Set<SpaceGauge> gauges = BY_DEVICE.computeIfAbsent(device, _ -> new CopyOnWriteArraySet<>());
         gauges.add(this);
         sharing = gauges;
     }

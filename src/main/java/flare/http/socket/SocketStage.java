@@ -108,26 +108,29 @@ final class SocketStage extends FlowStage<ByteString, ByteString> {
         }
 
         private void on(Event event) {
-            if (event instanceof SocketConnection.Received received) {
-                readPending = false;
-                if (isClosed(out)) {
-                    // Read and discard the data, to detect a broken connection and to avoid blocking the peer.
-                    read();
-                } else {
-                    push(out, received.bytes());
-                }
-            } else if (event instanceof SocketConnection.Failed failed) {
-                onSocketError(failed.cause());
-            } else if (event == Signal.WRITABLE) {
-                // A retry may have written the bytes in the meantime.
-                if (!unwritten.isEmpty()) {
-                    write();
-                }
-            } else {
-                peerEnded = true;
-                complete(out);
-                closeIfDone();
-            }
+            switch (event) {
+case SocketConnection.Received received -> {
+readPending = false;
+if (isClosed(out)) {
+// Read and discard the data, to detect a broken connection and to avoid blocking the peer.
+read();
+} else {
+push(out, received.bytes());
+}
+}
+case SocketConnection.Failed failed -> onSocketError(failed.cause());
+case Signal.WRITABLE -> {
+// A retry may have written the bytes in the meantime.
+if (!unwritten.isEmpty()) {
+write();
+}
+}
+case Signal.ENDED -> {
+peerEnded = true;
+complete(out);
+closeIfDone();
+}
+}
         }
 
         private void read() {

@@ -158,17 +158,13 @@ final class CommandGate {
 
     /** Renames and changes of tags can be repeated without end. Their records must not use up the space that a purge needs. */
     private boolean growsHistoryOnFullDisk(Command<?> command) {
-        BucketId bucket;
-        if (command instanceof Command.RenameObject rename) {
-            bucket = rename.source().bucket();
-        } else if (command instanceof Command.AmendVersion amend) {
-            bucket = amend.bucket();
-        } else if (command instanceof Command.AmendReplica amend) {
-            bucket = amend.bucket();
-        } else {
-            return false;
-        }
-        return diskReserve.rejection().isPresent() && peers.serving().keepsHistory(bucket);
+        BucketId bucket = switch (command) {
+case Command.RenameObject rename -> rename.source().bucket();
+case Command.AmendVersion amend -> amend.bucket();
+case Command.AmendReplica amend -> amend.bucket();
+default -> null;
+};
+return bucket != null && diskReserve.rejection().isPresent() && peers.serving().keepsHistory(bucket);
     }
 
     private void rejectIfDiskFull() {

@@ -182,7 +182,7 @@ public final class RaftSupervisor implements AutoCloseable {
     private void supervise() {
         try {
             while (!closed) {
-                boolean unused = wakeUps.tryAcquire(PERIOD.toMillis(), TimeUnit.MILLISECONDS);
+                var _ = wakeUps.tryAcquire(PERIOD.toMillis(), TimeUnit.MILLISECONDS);
                 Optional<Throwable> fatal = closed ? Optional.empty() : step();
                 if (fatal.isPresent() && !closed) {
                     onFailure.accept(fatal.get());

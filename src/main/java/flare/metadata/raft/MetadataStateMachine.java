@@ -287,7 +287,7 @@ final class MetadataStateMachine extends BaseStateMachine {
     public CompletableFuture<Message> applyTransaction(TransactionContext transaction) {
         LogEntryProto entry = Objects.requireNonNull(transaction.getLogEntry());
         Position position = new Position(entry.getTerm(), entry.getIndex());
-        applyThreadId = Thread.currentThread().getId();
+        applyThreadId = Thread.currentThread().threadId();
         Message reply = Message.EMPTY;
         ByteString data = entry.getStateMachineLogEntry().getLogData();
         if (position.index() > applied.get()) {

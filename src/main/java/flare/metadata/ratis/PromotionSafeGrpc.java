@@ -63,7 +63,7 @@ public final class PromotionSafeGrpc implements RpcType {
         }
 
         private synchronized boolean isFirstAppender(LeaderState leader, RaftPeerId id) {
-            return followers.computeIfAbsent(leader, unused -> new HashSet<>()).add(id);
+            return followers.computeIfAbsent(leader, _ -> new HashSet<>()).add(id);
         }
 
         private static boolean hasBothRoles(RaftConfiguration conf, RaftPeerId id) {

@@ -321,7 +321,7 @@ final class CopyCommands {
     private static List<Integer> without(ChunkId id, ChunkRow chunk, NodeId node) {
         List<Integer> remaining = new ArrayList<>(chunk.getNodesList());
         ApplyContext.require(
-                remaining.remove((Integer) node.value()),
+                remaining.remove(/* element */ (Integer) node.value()),
                 Fault.CONFLICT,
                 () -> "Chunk " + id + " has no copy on node " + node);
         return remaining;

@@ -267,7 +267,8 @@ final class FailoverRead extends GraphStage<SourceShape<ByteString>> {
             }
         }
 
-        private final class CopyHandler extends AbstractInHandler {
+        @SuppressWarnings("ReferenceEquality") // Inlets are compared by identity.
+private final class CopyHandler extends AbstractInHandler {
 
             private final SubSinkInlet<ByteString> from;
 

@@ -243,18 +243,21 @@ final class Reconstruction {
         Kind kind = CopyReader.kindOf(failure);
         String reason = String.valueOf(failure.getMessage());
         context.metrics().failedOver(kind.name());
-        if (kind == Kind.CORRUPT || kind == Kind.NOT_FOUND) {
-            sources.recordFailure(source, Kind.CORRUPT, reason);
-            context.damage().report(source.shard(), source.node());
-        } else if (kind == Kind.UNREADABLE) {
-            sources.recordFailure(source, Kind.UNREACHABLE, reason);
-            context.damage().report(source.shard(), source.node());
-        } else if (kind == Kind.BUSY) {
-            sources.recordFailure(source, kind, reason);
-        } else {
-            sources.recordFailure(source, Kind.UNREACHABLE, reason);
-            context.hedging().recordTransfer(source.node(), true);
-        }
+        switch (kind) {
+case CORRUPT, NOT_FOUND -> {
+sources.recordFailure(source, Kind.CORRUPT, reason);
+context.damage().report(source.shard(), source.node());
+}
+case UNREADABLE -> {
+sources.recordFailure(source, Kind.UNREACHABLE, reason);
+context.damage().report(source.shard(), source.node());
+}
+case BUSY -> sources.recordFailure(source, kind, reason);
+default -> {
+sources.recordFailure(source, Kind.UNREACHABLE, reason);
+context.hedging().recordTransfer(source.node(), true);
+}
+}
     }
 
     /**

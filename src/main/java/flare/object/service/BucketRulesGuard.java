@@ -37,18 +37,13 @@ public final class BucketRulesGuard extends ForwardingMetadata {
     }
 
     private static Optional<Query<Boolean>> findCheck(Command<?> command) {
-        if (command instanceof ChangeCommand.WithCause<?> with) {
-            return findCheck(with.command());
-        } else if (command instanceof Command.RenameObject rename
-                && !rename.key().equals(rename.source().key())) {
-            return Optional.of(new Query.CheckRename(
-                    rename.source().bucket(), rename.source().key()));
-        } else if (command instanceof Command.PutObject put && isImportWithoutRetention(put.replica())) {
-            return Optional.of(new Query.CheckImport(put.bucket()));
-        } else if (command instanceof Command.CompleteUpload complete && isImportWithoutRetention(complete.replica())) {
-            return Optional.of(new Query.CheckImport(complete.upload().bucket()));
-        }
-        return Optional.empty();
+        return switch (command) {
+case ChangeCommand.WithCause<?> with -> findCheck(with.command());
+case Command.RenameObject rename when !rename.key().equals(rename.source().key()) -> Optional.of(new Query.CheckRename(rename.source().bucket(), rename.source().key()));
+case Command.PutObject put when isImportWithoutRetention(put.replica()) -> Optional.of(new Query.CheckImport(put.bucket()));
+case Command.CompleteUpload complete when isImportWithoutRetention(complete.replica()) -> Optional.of(new Query.CheckImport(complete.upload().bucket()));
+default -> Optional.empty();
+};
     }
 
     private static boolean isImportWithoutRetention(Optional<Replica> replica) {

@@ -116,7 +116,8 @@ final class VersionCopier {
 
     private record Fingerprint(String md5, Map<String, String> headers) {}
 
-    private Fingerprint fingerprint(Source side, String key, Version version) {
+    @SuppressWarnings("ReferenceEquality") // The two sides are compared by identity.
+private Fingerprint fingerprint(Source side, String key, Version version) {
         return limits.retries().call(() -> {
             MessageDigest digest = Hashes.md5();
             try (Content content = side.open(key, version);

@@ -315,7 +315,7 @@ public final class DeliveryWorker implements Worker {
         }
         return metadata.readLocal(new ChangeQuery.GetTarget(name)).map(target -> {
             TargetChannel channel =
-                    channels.computeIfAbsent(name, unused -> new TargetChannel(target, services.senders()));
+                    channels.computeIfAbsent(name, _ -> new TargetChannel(target, services.senders()));
             channel.update(target);
             return channel;
         });

@@ -54,7 +54,7 @@ final class ReplicationMetrics {
                 subscription.id().target().value(),
                 "destination",
                 subscription.id().remoteBucket().orElseThrow().value());
-        return series.computeIfAbsent(labels, unused -> new Series(labels, subscription));
+        return series.computeIfAbsent(labels, _ -> new Series(labels, subscription));
     }
 
     private final class Series {

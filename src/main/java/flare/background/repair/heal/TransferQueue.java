@@ -93,7 +93,7 @@ final class TransferQueue {
     private Budget disk(NodeId node) {
         return disks.computeIfAbsent(
                 node,
-                unused -> new Budget(DISK_SLOTS, (double) settings.diskRate().bytes()));
+                _ -> new Budget(DISK_SLOTS, (double) settings.diskRate().bytes()));
     }
 
     private synchronized void release(Transfer transfer) {

@@ -72,7 +72,8 @@ final class LogPoller {
         }
     }
 
-    private synchronized boolean add(Cursor position, CompletableFuture<Optional<ChangePage>> page) {
+    @SuppressWarnings("UndefinedEquals") // the futures are compared by identity
+private synchronized boolean add(Cursor position, CompletableFuture<Optional<ChangePage>> page) {
         boolean isFirst = !waiting.containsKey(position);
         waiting.computeIfAbsent(position, absent -> new HashSet<>()).add(page);
         if (!timerRunning) {

@@ -116,7 +116,7 @@ public final class ChangeWindow<T> {
         unacknowledged.put(sequence, entry);
         heldBytes += bytes;
         budget.acquire(bytes);
-        Queue<Entry<T>> ofKey = byKey.computeIfAbsent(key, unused -> new ArrayDeque<>(1));
+        Queue<Entry<T>> ofKey = byKey.computeIfAbsent(key, _ -> new ArrayDeque<>(1));
         ofKey.add(entry);
         if (ofKey.size() == 1) {
             ready.add(entry);
