@@ -99,7 +99,7 @@ final class ArchiveLoad extends Load {
 
     private void repeat(String name, int pauseMillis, Request request) {
         SplittableRandom random = new SplittableRandom(Seed.VALUE + clients());
-        LongSummaryStatistics times = millis.computeIfAbsent(name, unused -> new LongSummaryStatistics());
+        LongSummaryStatistics times = millis.computeIfAbsent(name, _ -> new LongSummaryStatistics());
         begin(name, () -> {
             while (!isStopped()) {
                 long began = System.nanoTime();
@@ -134,7 +134,7 @@ final class ArchiveLoad extends Load {
     /** Waits longer than {@link ObjectClient}, because the seeks for 1,000 scattered keys alone take many seconds. */
     private void deleteBulk() throws IOException {
         byte[] xml = IntStream.range(0, BULK)
-                .mapToObj(unused -> "<Object><Key>" + key(7 * deleted.getAndIncrement() + DELETED) + "</Key></Object>")
+                .mapToObj(_ -> "<Object><Key>" + key(7 * deleted.getAndIncrement() + DELETED) + "</Key></Object>")
                 .collect(Collectors.joining("", "<Delete><Quiet>true</Quiet>", "</Delete>"))
                 .getBytes(StandardCharsets.UTF_8);
         CRC32 crc = new CRC32();

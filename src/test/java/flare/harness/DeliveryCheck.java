@@ -24,7 +24,7 @@ final class DeliveryCheck {
 
     /** Records an acknowledged operation. The body is empty for a delete. */
     void expect(String key, Optional<Body> body) {
-        operations.computeIfAbsent(key, unused -> new ConcurrentLinkedQueue<>()).add(body);
+        operations.computeIfAbsent(key, _ -> new ConcurrentLinkedQueue<>()).add(body);
     }
 
     /** Returns the first operation of each key that has no event. */

@@ -50,12 +50,13 @@ record GoldenWriter(GoldenStore store, Path directory, MockProvider provider) {
         if (builds.isEmpty()) {
             builds.add(System.getProperty("java.class.path"));
         }
-        Path directory = Files.createTempDirectory("golden").resolve("server");
+        Path parent = Files.createTempDirectory("golden");
+        Path directory = parent.resolve("server");
         try (MockProvider provider = new MockProvider(Clock.systemUTC())) {
             new GoldenWriter(store, directory, provider).write(builds.get(0), builds.getLast());
         }
         pack(directory, Path.of(arguments[0]).resolve(store.archive()));
-        DurableFiles.deleteTree(directory.getParent());
+        DurableFiles.deleteTree(parent);
     }
 
     private void write(String firstBuild, String lastBuild) throws Exception {

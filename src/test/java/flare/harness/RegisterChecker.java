@@ -43,7 +43,7 @@ final class RegisterChecker {
             }
         }
         // At equal times, calls sort first. The operations then overlap, which is the weaker constraint.
-        events.sort(Comparator.comparingLong(Event::time).thenComparing(event -> event.isCall ? 0 : 1));
+        events.sort(Comparator.comparingLong(Event::time).thenComparingInt(event -> event.isCall ? 0 : 1));
         Event last = head;
         for (Event event : events) {
             last.next = event;

@@ -65,7 +65,7 @@ final class S3Exchange {
             List<String> texts = new ArrayList<>();
             for (Element parent : elements(document(), element)) {
                 elements(parent, child).stream()
-                        .filter(of -> of.getParentNode() == parent)
+                        .filter(of -> parent.isSameNode(of.getParentNode()))
                         .findFirst()
                         .ifPresent(of -> texts.add(of.getTextContent()));
             }

@@ -1,7 +1,7 @@
 package flare.s3;
 
 import static flare.telemetry.audit.AuditLines.awaitTrue;
-import static flare.telemetry.audit.AuditLines.values;
+import static flare.telemetry.audit.AuditLines.fieldValues;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -88,7 +88,7 @@ class AuditLogLiveTest {
     }
 
     private static void assertLine(String summary) throws IOException {
-        assertThat(values(line(), SUMMARY)).isEqualTo(summary);
+        assertThat(fieldValues(line(), SUMMARY)).isEqualTo(summary);
     }
 
     private static RawClient.Response send(int port, String request) throws IOException {
@@ -119,7 +119,7 @@ class AuditLogLiveTest {
                 }
             }
         }
-        assertThat(take(expected.size()).stream().map(line -> values(line, "request operation status")))
+        assertThat(take(expected.size()).stream().map(line -> fieldValues(line, "request operation status")))
                 .hasSizeGreaterThan(300)
                 .containsExactlyInAnyOrderElementsOf(expected);
     }
@@ -138,12 +138,12 @@ class AuditLogLiveTest {
                     .status();
             expected.add("admin - " + call + " " + status);
         }
-        assertThat(take(calls.size()).stream().map(line -> values(line, "api identity method path status")))
+        assertThat(take(calls.size()).stream().map(line -> fieldValues(line, "api identity method path status")))
                 .hasSizeGreaterThan(40)
                 .containsExactlyInAnyOrderElementsOf(expected);
 
         admin.require("POST", "/admin/buckets/quota?bucket=photos&max-objects=1000", "");
-        assertThat(values(line(), "api identity remote path query/bucket query/max-objects status"))
+        assertThat(fieldValues(line(), "api identity remote path query/bucket query/max-objects status"))
                 .isEqualTo("admin operator 127.0.0.1 /admin/buckets/quota photos 1000 200");
     }
 
@@ -166,18 +166,18 @@ class AuditLogLiveTest {
         StsClient session = anna.assumeRole();
         SECRETS.addAll(List.of(
                 session.secretKey(), session.token().substring(session.token().lastIndexOf('.') + 1)));
-        assertThat(values(line(), "api operation identity user accessKey status issuedAccessKey"))
+        assertThat(fieldValues(line(), "api operation identity user accessKey status issuedAccessKey"))
                 .isEqualTo("sts AssumeRole user anna anna 200 " + session.accessKey());
         for (TokenPlace place : TokenPlace.values()) {
             place.send(session, "k");
-            assertThat(values(line(), "user parentAccessKey accessKey key"))
+            assertThat(fieldValues(line(), "user parentAccessKey accessKey key"))
                     .as("%s", place)
                     .isEqualTo("anna anna " + session.accessKey() + " k");
         }
         session.send(StsClient.post("/?Action=Other&WebIdentityToken=" + session.token(), ""), "");
         assertLine("sts Unknown - - - - - 400 InvalidAction");
         send(store.port(), RawClient.head("GET /photos/a%3FX-Amz-Security-Token=" + session.token()));
-        assertThat(values(line(), "path")).isEqualTo("/photos/a%3FX-Amz-Security-Token=-");
+        assertThat(fieldValues(line(), "path")).isEqualTo("/photos/a%3FX-Amz-Security-Token=-");
     }
 
     @Test
@@ -187,15 +187,15 @@ class AuditLogLiveTest {
         root.put("/versions?versioning", "<VersioningConfiguration><Status>Enabled</Status></VersioningConfiguration>");
         take(2);
         String version = root.put("/versions/a%0A%22b", "12345").header("x-amz-version-id");
-        assertThat(values(line(), "key versionId bytesIn")).isEqualTo("a\n\"b " + version + " 5");
+        assertThat(fieldValues(line(), "key versionId bytesIn")).isEqualTo("a\n\"b " + version + " 5");
         root.put("/versions/copy", "", "x-amz-copy-source", "/photos/a");
-        assertThat(values(line(), "operation copySource status")).isEqualTo("CopyObject /photos/a 200");
+        assertThat(fieldValues(line(), "operation copySource status")).isEqualTo("CopyObject /photos/a 200");
 
         String delete = "<Delete><Quiet>true</Quiet><Object><Key>copy</Key></Object>"
                 + "<Object><Key>b</Key><VersionId>bad</VersionId></Object></Delete>";
         root.call("POST", "/versions?delete", delete, "content-md5", md5(delete));
         JsonNode line = line();
-        assertThat(values(line, "objects/0/key objects/0/error objects/1/key objects/1/versionId objects/1/error"))
+        assertThat(fieldValues(line, "objects/0/key objects/0/error objects/1/key objects/1/versionId objects/1/error"))
                 .isEqualTo("copy - b bad InvalidArgument");
         assertThat(line.at("/objects/0/deleteMarkerVersionId").asText()).isNotEmpty();
     }
@@ -216,7 +216,7 @@ class AuditLogLiveTest {
                         encoded,
                         prefix + "key-md5",
                         md5(key));
-        assertThat(values(line(), "operation key")).isEqualTo("PutObject secret");
+        assertThat(fieldValues(line(), "operation key")).isEqualTo("PutObject secret");
 
         // The test of all routes deletes this bucket.
         store.client().put("/object", "");
@@ -224,9 +224,9 @@ class AuditLogLiveTest {
         store.client().put("/object/large", "x".repeat(2_000_000));
         assertLine("s3 PutObject root - root object large 200 -");
         store.client().get("/object/large");
-        assertThat(values(line(), "operation bytesOut aborted")).isEqualTo("GetObject 2000000 -");
+        assertThat(fieldValues(line(), "operation bytesOut aborted")).isEqualTo("GetObject 2000000 -");
         store.client().call("HEAD", "/object/large", "");
-        assertThat(values(line(), "operation bytesOut aborted")).isEqualTo("HeadObject 0 -");
+        assertThat(fieldValues(line(), "operation bytesOut aborted")).isEqualTo("HeadObject 0 -");
     }
 
     @Test
@@ -239,18 +239,18 @@ class AuditLogLiveTest {
             raw.send(SignedClient.text(get, "")).response(true);
             raw.reset();
         }
-        assertThat(values(line(), "operation status aborted")).isEqualTo("GetObject 200 true");
+        assertThat(fieldValues(line(), "operation status aborted")).isEqualTo("GetObject 200 true");
     }
 
     @Test
     void logsWebsitesAndMinioCalls() throws IOException {
         send(store.port(), "GET /page?prefix=" + ADMIN_TOKEN + " HTTP/1.1\r\nHost: photos.web.example\r\n\r\n");
-        assertThat(values(line(), "api identity bucket path")).isEqualTo("website anonymous photos /page");
+        assertThat(fieldValues(line(), "api identity bucket path")).isEqualTo("website anonymous photos /page");
         anna.s3("DELETE", "/minio/admin/v3/remove-user?accessKey=bob", "");
-        assertThat(values(line(), "api user path query/accessKey status error"))
+        assertThat(fieldValues(line(), "api user path query/accessKey status error"))
                 .isEqualTo("minio-admin anna /minio/admin/v3/remove-user bob 403 AccessDenied");
         send(store.port(), RawClient.head("GET /minio/health/live"));
-        assertThat(values(line(), "path status")).isEqualTo("/minio/health/live 200");
+        assertThat(fieldValues(line(), "path status")).isEqualTo("/minio/health/live 200");
     }
 
     @Test
@@ -315,8 +315,8 @@ class AuditLogLiveTest {
 
         page.get("/console/search?bucket=photos&contains=a");
         List<JsonNode> search = take(2);
-        assertThat(values(search.get(0), "api operation identity parent"))
-                .isEqualTo("internal ListObjectsV2 root " + values(search.get(1), "request"));
+        assertThat(fieldValues(search.get(0), "api operation identity parent"))
+                .isEqualTo("internal ListObjectsV2 root " + fieldValues(search.get(1), "request"));
         page.send("DELETE", "/console/login", Map.of(), "");
         assertLine("console Logout root - root - - 204 -");
     }
@@ -328,7 +328,7 @@ class AuditLogLiveTest {
         store.client().put("/expiring", "");
         store.client().put("/expiring/a", "text");
         store.client().put("/expiring?lifecycle", rules, "content-md5", md5(rules));
-        assertThat(take(4).stream().map(line -> values(line, "api operation bucket key rule")))
+        assertThat(take(4).stream().map(line -> fieldValues(line, "api operation bucket key rule")))
                 .contains("lifecycle ExpireObject expiring a old");
     }
 }

@@ -46,7 +46,7 @@ class ConditionFactsTest {
 
     private String bucket = "";
 
-    private enum Carrier {
+    enum Carrier {
         HEADER,
         PRESIGNED_QUERY,
         FORM

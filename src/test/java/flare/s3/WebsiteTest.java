@@ -215,7 +215,7 @@ class WebsiteTest {
     @Test
     void endsTheReadOfAnObjectThatRedirects() throws IOException {
         AtomicBoolean ended = new AtomicBoolean();
-        users.port.objects.download = bytes -> bytes.watchTermination((unused, done) -> {
+        users.port.objects.download = bytes -> bytes.watchTermination((_, done) -> {
             done.thenRun(() -> ended.set(true));
             return NotUsed.getInstance();
         });

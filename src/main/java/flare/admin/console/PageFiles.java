@@ -113,7 +113,7 @@ final class PageFiles {
     }
 
     @SuppressWarnings("deprecation") // URI.resolve does not work for jar: URLs.
-private Optional<PageFile> readBundled(String name, String type) {
+    private Optional<PageFile> readBundled(String name, String type) {
         if (bundledIndex.isEmpty()) {
             return Optional.empty();
         }

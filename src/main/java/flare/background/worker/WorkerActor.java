@@ -219,27 +219,28 @@ public final class WorkerActor extends AbstractBehavior<WorkerActor.Command> {
         failingSinceNanos =
                 step == null ? OptionalLong.of(failingSinceNanos.orElse(startedNanos)) : OptionalLong.empty();
         switch (step) {
-case null -> {
-logFailure(result.failure);
-publish(State.FAILING, result.stats, String.valueOf(result.failure));
-scheduleStep(pace.retry());
-}
-case Step.Busy busy -> {
-publish(State.BUSY, result.stats, result.stats.note());
-scheduleStep(pace.delayAfter(busy, nanoTime.getAsLong() - startedNanos));
-}
-case Step.Paced paced -> {
-publish(State.BUSY, result.stats, result.stats.note());
-pauseUnlessRequested(paced.pause());
-}
-case Step.Idle idle -> {
-asleep = idle.maxSleep().compareTo(idle.pause()) > 0 && changes.trySleep(wake, Duration.ofNanos(nanoTime.getAsLong() - startedNanos));
-perSecond = asleep ? 0 : perSecond;
-publish(State.IDLE, result.stats, result.stats.note());
-pauseUnlessRequested(asleep ? idle.maxSleep() : idle.pause());
-}
-case Step.Done _ -> publish(State.DONE, result.stats, result.stats.note());
-}
+            case null -> {
+                logFailure(result.failure);
+                publish(State.FAILING, result.stats, String.valueOf(result.failure));
+                scheduleStep(pace.retry());
+            }
+            case Step.Busy busy -> {
+                publish(State.BUSY, result.stats, result.stats.note());
+                scheduleStep(pace.delayAfter(busy, nanoTime.getAsLong() - startedNanos));
+            }
+            case Step.Paced paced -> {
+                publish(State.BUSY, result.stats, result.stats.note());
+                pauseUnlessRequested(paced.pause());
+            }
+            case Step.Idle idle -> {
+                asleep = idle.maxSleep().compareTo(idle.pause()) > 0
+                        && changes.trySleep(wake, Duration.ofNanos(nanoTime.getAsLong() - startedNanos));
+                perSecond = asleep ? 0 : perSecond;
+                publish(State.IDLE, result.stats, result.stats.note());
+                pauseUnlessRequested(asleep ? idle.maxSleep() : idle.pause());
+            }
+            case Step.Done _ -> publish(State.DONE, result.stats, result.stats.note());
+        }
         return this;
     }
 

@@ -93,13 +93,15 @@ final class Survey {
 
     private static long estimateTagBytes(Step step) {
         return switch (step) {
-case Step.Copy copy -> estimateTagBytes(copy.version().tagsAndLock());
-case Step.Amend amend -> estimateTagBytes(amend.replica().tagsAndLock()) + estimateTagBytes(amend.wanted());
-case Step.CompareTagsAndLock compare -> estimateTagBytes(compare.replica().tagsAndLock());
-case Step.CompareMetadata compare -> 2 * estimateTagBytes(compare.replica().tagsAndLock());
-case Step.Remove remove -> estimateTagBytes(remove.replica().tagsAndLock());
-case Step.CompareBytes _, Step.Report _ -> 0;
-};
+            case Step.Copy copy -> estimateTagBytes(copy.version().tagsAndLock());
+            case Step.Amend amend -> estimateTagBytes(amend.replica().tagsAndLock()) + estimateTagBytes(amend.wanted());
+            case Step.CompareTagsAndLock compare ->
+                estimateTagBytes(compare.replica().tagsAndLock());
+            case Step.CompareMetadata compare ->
+                2 * estimateTagBytes(compare.replica().tagsAndLock());
+            case Step.Remove remove -> estimateTagBytes(remove.replica().tagsAndLock());
+            case Step.CompareBytes _, Step.Report _ -> 0;
+        };
     }
 
     private static long estimateTagBytes(@Nullable TagsAndLock state) {

@@ -51,8 +51,7 @@ final class HealthLog {
                 recovered(id);
             } else if (view.health() == Health.UNHEALTHY && !reported.containsKey(id)) {
                 boolean isUnexpected = running.remove(id) && !view.reason().equals(Prober.STOPPING);
-                long due = dueNanos.computeIfAbsent(
-                        id, _ -> now + (isUnexpected ? SETTLE_TIME : START_TIME).toNanos());
+                long due = dueNanos.computeIfAbsent(id, _ -> now + (isUnexpected ? SETTLE_TIME : START_TIME).toNanos());
                 if (now - due >= 0) {
                     report(view, views);
                 }

@@ -109,28 +109,28 @@ final class SocketStage extends FlowStage<ByteString, ByteString> {
 
         private void on(Event event) {
             switch (event) {
-case SocketConnection.Received received -> {
-readPending = false;
-if (isClosed(out)) {
-// Read and discard the data, to detect a broken connection and to avoid blocking the peer.
-read();
-} else {
-push(out, received.bytes());
-}
-}
-case SocketConnection.Failed failed -> onSocketError(failed.cause());
-case Signal.WRITABLE -> {
-// A retry may have written the bytes in the meantime.
-if (!unwritten.isEmpty()) {
-write();
-}
-}
-case Signal.ENDED -> {
-peerEnded = true;
-complete(out);
-closeIfDone();
-}
-}
+                case SocketConnection.Received received -> {
+                    readPending = false;
+                    if (isClosed(out)) {
+                        // Read and discard the data, to detect a broken connection and to avoid blocking the peer.
+                        read();
+                    } else {
+                        push(out, received.bytes());
+                    }
+                }
+                case SocketConnection.Failed failed -> onSocketError(failed.cause());
+                case Signal.WRITABLE -> {
+                    // A retry may have written the bytes in the meantime.
+                    if (!unwritten.isEmpty()) {
+                        write();
+                    }
+                }
+                case Signal.ENDED -> {
+                    peerEnded = true;
+                    complete(out);
+                    closeIfDone();
+                }
+            }
         }
 
         private void read() {

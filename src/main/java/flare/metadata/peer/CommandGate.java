@@ -159,12 +159,14 @@ final class CommandGate {
     /** Renames and changes of tags can be repeated without end. Their records must not use up the space that a purge needs. */
     private boolean growsHistoryOnFullDisk(Command<?> command) {
         BucketId bucket = switch (command) {
-case Command.RenameObject rename -> rename.source().bucket();
-case Command.AmendVersion amend -> amend.bucket();
-case Command.AmendReplica amend -> amend.bucket();
-default -> null;
-};
-return bucket != null && diskReserve.rejection().isPresent() && peers.serving().keepsHistory(bucket);
+            case Command.RenameObject rename -> rename.source().bucket();
+            case Command.AmendVersion amend -> amend.bucket();
+            case Command.AmendReplica amend -> amend.bucket();
+            default -> null;
+        };
+        return bucket != null
+                && diskReserve.rejection().isPresent()
+                && peers.serving().keepsHistory(bucket);
     }
 
     private void rejectIfDiskFull() {

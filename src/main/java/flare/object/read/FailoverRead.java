@@ -268,7 +268,7 @@ final class FailoverRead extends GraphStage<SourceShape<ByteString>> {
         }
 
         @SuppressWarnings("ReferenceEquality") // Inlets are compared by identity.
-private final class CopyHandler extends AbstractInHandler {
+        private final class CopyHandler extends AbstractInHandler {
 
             private final SubSinkInlet<ByteString> from;
 

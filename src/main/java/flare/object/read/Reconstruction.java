@@ -244,20 +244,20 @@ final class Reconstruction {
         String reason = String.valueOf(failure.getMessage());
         context.metrics().failedOver(kind.name());
         switch (kind) {
-case CORRUPT, NOT_FOUND -> {
-sources.recordFailure(source, Kind.CORRUPT, reason);
-context.damage().report(source.shard(), source.node());
-}
-case UNREADABLE -> {
-sources.recordFailure(source, Kind.UNREACHABLE, reason);
-context.damage().report(source.shard(), source.node());
-}
-case BUSY -> sources.recordFailure(source, kind, reason);
-default -> {
-sources.recordFailure(source, Kind.UNREACHABLE, reason);
-context.hedging().recordTransfer(source.node(), true);
-}
-}
+            case CORRUPT, NOT_FOUND -> {
+                sources.recordFailure(source, Kind.CORRUPT, reason);
+                context.damage().report(source.shard(), source.node());
+            }
+            case UNREADABLE -> {
+                sources.recordFailure(source, Kind.UNREACHABLE, reason);
+                context.damage().report(source.shard(), source.node());
+            }
+            case BUSY -> sources.recordFailure(source, kind, reason);
+            default -> {
+                sources.recordFailure(source, Kind.UNREACHABLE, reason);
+                context.hedging().recordTransfer(source.node(), true);
+            }
+        }
     }
 
     /**

@@ -38,12 +38,18 @@ public final class BucketRulesGuard extends ForwardingMetadata {
 
     private static Optional<Query<Boolean>> findCheck(Command<?> command) {
         return switch (command) {
-case ChangeCommand.WithCause<?> with -> findCheck(with.command());
-case Command.RenameObject rename when !rename.key().equals(rename.source().key()) -> Optional.of(new Query.CheckRename(rename.source().bucket(), rename.source().key()));
-case Command.PutObject put when isImportWithoutRetention(put.replica()) -> Optional.of(new Query.CheckImport(put.bucket()));
-case Command.CompleteUpload complete when isImportWithoutRetention(complete.replica()) -> Optional.of(new Query.CheckImport(complete.upload().bucket()));
-default -> Optional.empty();
-};
+            case ChangeCommand.WithCause<?> with -> findCheck(with.command());
+            case Command.RenameObject rename
+            when !rename.key().equals(rename.source().key()) ->
+                Optional.of(new Query.CheckRename(
+                        rename.source().bucket(), rename.source().key()));
+            case Command.PutObject put
+            when isImportWithoutRetention(put.replica()) -> Optional.of(new Query.CheckImport(put.bucket()));
+            case Command.CompleteUpload complete
+            when isImportWithoutRetention(complete.replica()) ->
+                Optional.of(new Query.CheckImport(complete.upload().bucket()));
+            default -> Optional.empty();
+        };
     }
 
     private static boolean isImportWithoutRetention(Optional<Replica> replica) {

@@ -10,8 +10,7 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
 /** The built-in HTML page for errors of a website that has no usable error document. */
 public final class ErrorPage {
 
-    @SuppressWarnings("InlineFormatString") // The page is easier to read on its own.
-private static final String TEMPLATE = """
+    private static final String TEMPLATE = """
             <!DOCTYPE html>
             <html lang="en">
             <head><meta name="viewport" content="width=device-width"><title>%1$s</title></head>

@@ -117,7 +117,7 @@ final class VersionCopier {
     private record Fingerprint(String md5, Map<String, String> headers) {}
 
     @SuppressWarnings("ReferenceEquality") // The two sides are compared by identity.
-private Fingerprint fingerprint(Source side, String key, Version version) {
+    private Fingerprint fingerprint(Source side, String key, Version version) {
         return limits.retries().call(() -> {
             MessageDigest digest = Hashes.md5();
             try (Content content = side.open(key, version);

@@ -314,8 +314,7 @@ public final class DeliveryWorker implements Worker {
                     .toString();
         }
         return metadata.readLocal(new ChangeQuery.GetTarget(name)).map(target -> {
-            TargetChannel channel =
-                    channels.computeIfAbsent(name, _ -> new TargetChannel(target, services.senders()));
+            TargetChannel channel = channels.computeIfAbsent(name, _ -> new TargetChannel(target, services.senders()));
             channel.update(target);
             return channel;
         });

@@ -34,7 +34,7 @@ public final class RocksLibrary {
      * @param parents the directories to try in order. One may be read-only, or mounted with {@code noexec}.
      */
     @SuppressWarnings("restricted") // RocksDB is a native library.
-public static synchronized void preload(List<Path> parents) throws IOException {
+    public static synchronized void preload(List<Path> parents) throws IOException {
         List<String> problems = new ArrayList<>();
         for (Path parent : parents) {
             if (loaded) {

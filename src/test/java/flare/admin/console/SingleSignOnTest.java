@@ -120,7 +120,7 @@ class SingleSignOnTest {
 
     private static void awaitAuditLine(String fields, String values) {
         AuditLines.awaitTrue(() -> AuditLines.read(server.auditFile).stream()
-                .anyMatch(line -> AuditLines.values(line, fields).equals(values)));
+                .anyMatch(line -> AuditLines.fieldValues(line, fields).equals(values)));
     }
 
     @Nested

@@ -192,15 +192,15 @@ class AwsChunkedParserTest {
     }
 
     private static String text(ChunkedEvent event) {
-        if (event instanceof ChunkedEvent.ChunkBegins begins) {
-            return "<" + begins.size() + ">";
-        } else if (event instanceof ChunkedEvent.Data data) {
-            return StandardCharsets.ISO_8859_1.decode(data.bytes().duplicate()).toString();
-        } else if (event instanceof ChunkedEvent.Trailer trailer) {
-            return trailer.name() + "=" + trailer.value();
-        } else if (event instanceof ChunkedEvent.TrailerSignature signature) {
-            return "(" + signature.signature().text() + ")";
-        }
-        return event instanceof ChunkedEvent.ChunkEnds ? "</>" : ".";
+        return switch (event) {
+            case ChunkedEvent.ChunkBegins begins -> "<" + begins.size() + ">";
+            case ChunkedEvent.Data data ->
+                StandardCharsets.ISO_8859_1.decode(data.bytes().duplicate()).toString();
+            case ChunkedEvent.Trailer trailer -> trailer.name() + "=" + trailer.value();
+            case ChunkedEvent.TrailerSignature signature ->
+                "(" + signature.signature().text() + ")";
+            case ChunkedEvent.ChunkEnds _ -> "</>";
+            case ChunkedEvent.End _ -> ".";
+        };
     }
 }

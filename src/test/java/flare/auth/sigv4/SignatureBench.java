@@ -81,6 +81,7 @@ public final class SignatureBench {
         return ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime();
     }
 
+    @SuppressWarnings("AnnotateFormatMethod") // The annotation is not on the class path.
     private static void print(String format, Object... values) {
         System.out.println(String.format(Locale.ROOT, format, values));
     }

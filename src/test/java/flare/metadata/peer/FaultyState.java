@@ -51,7 +51,7 @@ final class FaultyState implements SimpleState {
 
     private void access(long waitMillis) throws IOException {
         try {
-            boolean unused = released.await(hanging ? Long.MAX_VALUE : waitMillis, TimeUnit.MILLISECONDS);
+            var _ = released.await(hanging ? Long.MAX_VALUE : waitMillis, TimeUnit.MILLISECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IOException("interrupted", e);

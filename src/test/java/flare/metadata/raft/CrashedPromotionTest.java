@@ -270,6 +270,6 @@ class CrashedPromotionTest {
     }
 
     private void stop(String name) throws IOException {
-        nodes.remove(name).close();
+        Objects.requireNonNull(nodes.remove(name)).close();
     }
 }

@@ -40,43 +40,44 @@ final class ModelChanges {
 
     Object execute(ChangeCommand<?> command) {
         Object result = new Command.Done();
-        if (command instanceof ChangeCommand.SetTarget set) {
-            setTarget(set.target(), set.replace());
-        } else if (command instanceof ChangeCommand.RemoveTarget remove) {
-            ModelEntry.require(targets.containsKey(remove.name().value()), Fault.NO_SUCH_TARGET, "target");
-            ModelEntry.require(users(remove.name()).findAny().isEmpty(), Fault.IN_USE, "target");
-            targets.remove(remove.name().value());
-            pairOwners.remove(remove.name());
-        } else if (command instanceof ChangeCommand.SetRules set) {
-            setRules(set);
-        } else if (command instanceof ChangeCommand.RemoveRules remove) {
-            log(remove.bucket()).or(() -> buckets.get(remove.bucket()).log).ifPresent(log -> {
-                log.rules.remove(remove.purpose());
-                unsubscribe(log, id -> id.purpose() == remove.purpose());
-            });
-        } else if (command instanceof ChangeCommand.SetFeed set) {
-            if (buckets.get(set.bucket()).log.isPresent() || set.retention().isPresent()) {
-                open(set.bucket()).retention = set.retention();
+        switch (command) {
+            case ChangeCommand.SetTarget set -> setTarget(set.target(), set.replace());
+            case ChangeCommand.RemoveTarget remove -> {
+                ModelEntry.require(targets.containsKey(remove.name().value()), Fault.NO_SUCH_TARGET, "target");
+                ModelEntry.require(users(remove.name()).findAny().isEmpty(), Fault.IN_USE, "target");
+                targets.remove(remove.name().value());
+                pairOwners.remove(remove.name());
             }
-        } else if (command instanceof ChangeCommand.WatchBucket watch) {
-            ModelChangeLog log = open(watch.bucket());
-            log.watchedUntil = entry.now().plus(ChangeLog.WATCH_TIME);
-            result = log.next();
-        } else if (command instanceof ChangeCommand.PauseSubscription pause) {
-            get(pause.id()).paused = pause.paused();
-        } else if (command instanceof ChangeCommand.SkipChanges skip) {
-            result = get(skip.id()).skip(skip.before());
-        } else if (command instanceof ChangeCommand.AcknowledgeLoss acknowledge) {
-            get(acknowledge.id()).loss = Optional.empty();
-        } else if (command instanceof ChangeCommand.RequestScan request) {
-            get(request.id()).requestScan(request.options());
-        } else if (command instanceof ChangeCommand.AdvanceSubscriptions advance) {
-            entry.requireTerm(advance.term());
-            advance.progress().forEach(progress -> find(progress.id()).ifPresent(reader -> reader.advance(progress)));
-        } else {
-            ChangeCommand.TrimChanges trim = (ChangeCommand.TrimChanges) command;
-            entry.requireTerm(trim.term());
-            result = log(trim.bucket()).map(log -> trim(log, trim)).orElse(0L);
+            case ChangeCommand.SetRules set -> setRules(set);
+            case ChangeCommand.RemoveRules remove ->
+                log(remove.bucket()).or(() -> buckets.get(remove.bucket()).log).ifPresent(log -> {
+                    log.rules.remove(remove.purpose());
+                    unsubscribe(log, id -> id.purpose() == remove.purpose());
+                });
+            case ChangeCommand.SetFeed set -> {
+                if (buckets.get(set.bucket()).log.isPresent() || set.retention().isPresent()) {
+                    open(set.bucket()).retention = set.retention();
+                }
+            }
+            case ChangeCommand.WatchBucket watch -> {
+                ModelChangeLog log = open(watch.bucket());
+                log.watchedUntil = entry.now().plus(ChangeLog.WATCH_TIME);
+                result = log.next();
+            }
+            case ChangeCommand.PauseSubscription pause -> get(pause.id()).paused = pause.paused();
+            case ChangeCommand.SkipChanges skip -> result = get(skip.id()).skip(skip.before());
+            case ChangeCommand.AcknowledgeLoss acknowledge -> get(acknowledge.id()).loss = Optional.empty();
+            case ChangeCommand.RequestScan request -> get(request.id()).requestScan(request.options());
+            case ChangeCommand.AdvanceSubscriptions advance -> {
+                entry.requireTerm(advance.term());
+                advance.progress()
+                        .forEach(progress -> find(progress.id()).ifPresent(reader -> reader.advance(progress)));
+            }
+            default -> {
+                ChangeCommand.TrimChanges trim = (ChangeCommand.TrimChanges) command;
+                entry.requireTerm(trim.term());
+                result = log(trim.bucket()).map(log -> trim(log, trim)).orElse(0L);
+            }
         }
         logs.values().forEach(ModelChangeLog::removeFinished);
         return result;

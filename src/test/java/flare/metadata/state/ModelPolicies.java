@@ -38,35 +38,42 @@ final class ModelPolicies {
 
     /** Returns false if the command is not about a policy or group. */
     boolean execute(Command<?> command, Instant now) {
-        if (command instanceof IdentityCommand.PutPolicy put) {
-            NamedPolicy old = policies.get(put.name());
-            ModelEntry.require(
-                    old != null || policies.size() < NamedPolicy.MAX_POLICIES, Fault.LIMIT_EXCEEDED, "policies");
-            policies.put(
-                    put.name(), new NamedPolicy(put.name(), put.document(), old == null ? now : old.created(), now));
-        } else if (command instanceof IdentityCommand.RemovePolicy remove) {
-            require(remove.name());
-            PolicyHolders holders = holders(remove.name());
-            ModelEntry.require(holders.users().isEmpty() && holders.groups().isEmpty(), Fault.IN_USE, "policy");
-            policies.remove(remove.name());
-        } else if (command instanceof IdentityCommand.ChangeGroup change) {
-            ModelEntry.require(change.create() || has(change.name()), Fault.NO_SUCH_GROUP, "group");
-            change.policies().add().forEach(this::require);
-            GroupInfo old = groups.getOrDefault(change.name(), new GroupInfo(change.name(), Set.of(), now, now));
-            Set<PolicyName> attached = change.policies().applyTo(old.policies());
-            ModelEntry.require(
-                    attached.size() <= GroupInfo.MAX_POLICIES
-                            && (has(change.name()) || groups.size() < GroupInfo.MAX_GROUPS),
-                    Fault.LIMIT_EXCEEDED,
-                    "group");
-            groups.put(change.name(), new GroupInfo(change.name(), attached, old.created(), now));
-        } else if (command instanceof IdentityCommand.RemoveGroup remove) {
-            require(remove.name());
-            ModelEntry.require(
-                    names(user -> user.groups.containsKey(remove.name())).isEmpty(), Fault.IN_USE, "group");
-            groups.remove(remove.name());
-        } else {
-            return false;
+        switch (command) {
+            case IdentityCommand.PutPolicy put -> {
+                NamedPolicy old = policies.get(put.name());
+                ModelEntry.require(
+                        old != null || policies.size() < NamedPolicy.MAX_POLICIES, Fault.LIMIT_EXCEEDED, "policies");
+                policies.put(
+                        put.name(),
+                        new NamedPolicy(put.name(), put.document(), old == null ? now : old.created(), now));
+            }
+            case IdentityCommand.RemovePolicy remove -> {
+                require(remove.name());
+                PolicyHolders holders = holders(remove.name());
+                ModelEntry.require(holders.users().isEmpty() && holders.groups().isEmpty(), Fault.IN_USE, "policy");
+                policies.remove(remove.name());
+            }
+            case IdentityCommand.ChangeGroup change -> {
+                ModelEntry.require(change.create() || has(change.name()), Fault.NO_SUCH_GROUP, "group");
+                change.policies().add().forEach(this::require);
+                GroupInfo old = groups.getOrDefault(change.name(), new GroupInfo(change.name(), Set.of(), now, now));
+                Set<PolicyName> attached = change.policies().applyTo(old.policies());
+                ModelEntry.require(
+                        attached.size() <= GroupInfo.MAX_POLICIES
+                                && (has(change.name()) || groups.size() < GroupInfo.MAX_GROUPS),
+                        Fault.LIMIT_EXCEEDED,
+                        "group");
+                groups.put(change.name(), new GroupInfo(change.name(), attached, old.created(), now));
+            }
+            case IdentityCommand.RemoveGroup remove -> {
+                require(remove.name());
+                ModelEntry.require(
+                        names(user -> user.groups.containsKey(remove.name())).isEmpty(), Fault.IN_USE, "group");
+                groups.remove(remove.name());
+            }
+            default -> {
+                return false;
+            }
         }
         version++;
         return true;
@@ -116,21 +123,18 @@ final class ModelPolicies {
     }
 
     Object query(Query<?> query) {
-        if (query instanceof Query.GetPolicy get) {
-            return Optional.ofNullable(policies.get(get.name()));
-        } else if (query instanceof Query.ListPolicies list) {
-            return policies.values().stream()
-                    .filter(policy -> policy.name().value().compareTo(list.after()) > 0)
-                    .limit(list.limit())
-                    .toList();
-        } else if (query instanceof Query.GetPolicyHolders get) {
-            return holders(get.name());
-        } else if (query instanceof Query.GetGroup get) {
-            return Optional.ofNullable(groups.get(get.name()));
-        } else if (query instanceof Query.ListMembers list) {
-            return names(user -> user.groups.containsKey(list.name()));
-        }
-        return List.copyOf(groups.values());
+        return switch (query) {
+            case Query.GetPolicy get -> Optional.ofNullable(policies.get(get.name()));
+            case Query.ListPolicies list ->
+                policies.values().stream()
+                        .filter(policy -> policy.name().value().compareTo(list.after()) > 0)
+                        .limit(list.limit())
+                        .toList();
+            case Query.GetPolicyHolders get -> holders(get.name());
+            case Query.GetGroup get -> Optional.ofNullable(groups.get(get.name()));
+            case Query.ListMembers list -> names(user -> user.groups.containsKey(list.name()));
+            default -> List.copyOf(groups.values());
+        };
     }
 
     private PolicyHolders holders(PolicyName name) {

@@ -48,188 +48,176 @@ final class ModelQueries {
     }
 
     private Object run(Query<?> query) {
-        if (query instanceof ChangeQuery<?> change) {
-            return state.changes.query(change);
-        } else if (query instanceof Query.GetCluster) {
-            return Optional.ofNullable(state.cluster.state);
-        } else if (query instanceof Query.GetTime) {
-            return state.entry.now();
-        } else if (query instanceof Query.GetTimeGaps) {
+        return switch (query) {
+            case ChangeQuery<?> change -> state.changes.query(change);
+            case Query.GetCluster _ -> Optional.ofNullable(state.cluster.state);
+            case Query.GetTime _ -> state.entry.now();
             // The model's entries report no running time.
-            return TimeGaps.NONE;
-        } else if (query instanceof Query.ListNodes) {
-            return nodes();
-        } else if (query instanceof Query.ListSessions) {
-            return sessions();
-        } else if (query instanceof Query.GetCounts) {
-            return counts();
-        } else if (query instanceof Query.GetSpace) {
-            return state.space.totals();
-        } else if (query instanceof Query.ListBucketSpace list) {
-            return state.space.buckets(list);
-        } else if (query instanceof Query.GetMasterKeys) {
-            return state.keys.masterKeys();
-        } else if (query instanceof Query.ListContentKeys list) {
-            ModelBucket.Version version = state.buckets.get(list.bucket()).read(list.key(), list.version());
-            return new Query.ContentKeys(version.info().version(), ModelKeys.of(version.content()));
-        } else if (query instanceof Query.GetWorker get) {
-            return state.workers.find(get.worker());
-        } else if (query instanceof Query.FindBucket find) {
-            return state.buckets.named(find.name()).map(bucket -> bucket.id);
-        } else if (query instanceof Query.CheckQuota) {
+            case Query.GetTimeGaps _ -> TimeGaps.NONE;
+            case Query.ListNodes _ -> nodes();
+            case Query.ListSessions _ -> sessions();
+            case Query.GetCounts _ -> counts();
+            case Query.GetSpace _ -> state.space.totals();
+            case Query.ListBucketSpace list -> state.space.buckets(list);
+            case Query.GetMasterKeys _ -> state.keys.masterKeys();
+            case Query.ListContentKeys list -> {
+                ModelBucket.Version version = state.buckets.get(list.bucket()).read(list.key(), list.version());
+                yield new Query.ContentKeys(version.info().version(), ModelKeys.of(version.content()));
+            }
+            case Query.GetWorker get -> state.workers.find(get.worker());
+            case Query.FindBucket find -> state.buckets.named(find.name()).map(bucket -> bucket.id);
             // The query may accept everything, because the command makes the final check.
-            return true;
-        } else if (query instanceof Query.FindWriteTarget find) {
-            return state.buckets
-                    .named(find.name())
-                    .map(bucket -> new Query.WriteTarget(
-                            bucket.id, Optional.ofNullable(bucket.documents.get(DocumentKind.ENCRYPTION))));
-        } else if (query instanceof Query.GetBucket get) {
-            return state.buckets.named(get.name()).map(bucket -> bucket.info(true));
-        } else if (query instanceof Query.ListBuckets list) {
-            return buckets(list, false);
-        } else if (query instanceof Query.ListBucketDocuments list) {
-            return buckets(new Query.ListBuckets(Set.of(), "", list.after(), list.limit()), true);
-        } else if (query instanceof Query.GetSettingEtag get) {
-            return state.buckets.etag(get.setting());
-        } else if (query instanceof Query.ListVersions list) {
-            return listings.versions(list);
-        } else if (query instanceof Query.StatUpload stat) {
-            ModelUploads.Upload upload = state.uploads.find(stat.upload());
-            return new Query.UploadState(
-                    upload.completed == null ? Optional.of(upload.info) : Optional.empty(),
-                    Optional.ofNullable(upload.completed));
-        } else if (query instanceof Query.OpenPart open) {
-            return openPart(open);
-        } else if (query instanceof Query.ListParts list) {
-            ModelUploads.Upload upload = state.uploads.open(list.upload());
-            List<PartInfo> parts = upload.parts.tailMap(list.after(), false).values().stream()
-                    .map(ModelUploads.Part::info)
-                    .toList();
-            return new Query.PartPage(
-                    upload.info, parts.stream().limit(list.limit()).toList(), parts.size() > list.limit());
-        } else if (query instanceof Query.ListUploads list) {
-            return listings.uploads(list);
-        } else if (query instanceof Query.ListOldUploads list) {
-            return new Query.OldUploads(
-                    state.uploads.all.values().stream()
-                            .filter(upload -> upload.completed == null
-                                    && (upload.info.created().toEpochMilli()
-                                                    < state.entry.nowMillis()
-                                                            - list.maxAge().toMillis()
-                                            || !state.buckets.all.containsKey(
-                                                    upload.ref.bucket().value())))
-                            .filter(upload -> !state.lifecycle.isCoveredByRule(upload))
-                            .map(upload -> new Query.OldUpload(
-                                    upload.info.id(),
-                                    Optional.ofNullable(state.buckets.all.get(
-                                                    upload.ref.bucket().value()))
-                                            .map(bucket -> bucket.lifecycle.number)
-                                            .orElse(0L)))
-                            .toList(),
-                    state.entry.nowMillis() - list.maxAge().toMillis(),
-                    Optional.empty());
-        } else if (query instanceof Query.ListObjectParts list) {
-            ModelBucket.Version version = state.buckets.get(list.bucket()).read(list.key(), list.version());
-            List<ObjectPart> following = version.content().parts().stream()
-                    .filter(part -> part.number() > list.after())
-                    .toList();
-            return new Query.ObjectParts(
-                    version.info(), following.stream().limit(list.limit()).toList(), following.size() > list.limit());
-        } else if (query instanceof Query.GetLifecycle get) {
-            return state.lifecycle.rules(get.bucket());
-        } else if (query instanceof Query.ListLifecycleBuckets list) {
-            return state.lifecycle.aged(list);
-        } else if (query instanceof Query.StatObject stat) {
-            return state.buckets
-                    .get(stat.bucket())
-                    .read(stat.key(), stat.version())
-                    .info();
-        } else if (query instanceof Query.OpenObject open) {
-            return open(open);
-        } else if (query instanceof Query.ListObjects list) {
-            return listings.list(list);
-        }
-        return ModelUsers.handles(query) ? state.users.query(query) : runCopyQuery(query);
+            case Query.CheckQuota _ -> true;
+            case Query.FindWriteTarget find ->
+                state.buckets
+                        .named(find.name())
+                        .map(bucket -> new Query.WriteTarget(
+                                bucket.id, Optional.ofNullable(bucket.documents.get(DocumentKind.ENCRYPTION))));
+            case Query.GetBucket get -> state.buckets.named(get.name()).map(bucket -> bucket.info(true));
+            case Query.ListBuckets list -> buckets(list, false);
+            case Query.ListBucketDocuments list ->
+                buckets(new Query.ListBuckets(Set.of(), "", list.after(), list.limit()), true);
+            case Query.GetSettingEtag get -> state.buckets.etag(get.setting());
+            case Query.ListVersions list -> listings.versions(list);
+            case Query.StatUpload stat -> {
+                ModelUploads.Upload upload = state.uploads.find(stat.upload());
+                yield new Query.UploadState(
+                        upload.completed == null ? Optional.of(upload.info) : Optional.empty(),
+                        Optional.ofNullable(upload.completed));
+            }
+            case Query.OpenPart open -> openPart(open);
+            case Query.ListParts list -> {
+                ModelUploads.Upload upload = state.uploads.open(list.upload());
+                List<PartInfo> parts = upload.parts.tailMap(list.after(), false).values().stream()
+                        .map(ModelUploads.Part::info)
+                        .toList();
+                yield new Query.PartPage(
+                        upload.info, parts.stream().limit(list.limit()).toList(), parts.size() > list.limit());
+            }
+            case Query.ListUploads list -> listings.uploads(list);
+            case Query.ListOldUploads list ->
+                new Query.OldUploads(
+                        state.uploads.all.values().stream()
+                                .filter(upload -> upload.completed == null
+                                        && (upload.info.created().toEpochMilli()
+                                                        < state.entry.nowMillis()
+                                                                - list.maxAge().toMillis()
+                                                || !state.buckets.all.containsKey(
+                                                        upload.ref.bucket().value())))
+                                .filter(upload -> !state.lifecycle.isCoveredByRule(upload))
+                                .map(upload -> new Query.OldUpload(
+                                        upload.info.id(),
+                                        Optional.ofNullable(state.buckets.all.get(
+                                                        upload.ref.bucket().value()))
+                                                .map(bucket -> bucket.lifecycle.number)
+                                                .orElse(0L)))
+                                .toList(),
+                        state.entry.nowMillis() - list.maxAge().toMillis(),
+                        Optional.empty());
+            case Query.ListObjectParts list -> {
+                ModelBucket.Version version = state.buckets.get(list.bucket()).read(list.key(), list.version());
+                List<ObjectPart> following = version.content().parts().stream()
+                        .filter(part -> part.number() > list.after())
+                        .toList();
+                yield new Query.ObjectParts(
+                        version.info(),
+                        following.stream().limit(list.limit()).toList(),
+                        following.size() > list.limit());
+            }
+            case Query.GetLifecycle get -> state.lifecycle.rules(get.bucket());
+            case Query.ListLifecycleBuckets list -> state.lifecycle.aged(list);
+            case Query.StatObject stat ->
+                state.buckets
+                        .get(stat.bucket())
+                        .read(stat.key(), stat.version())
+                        .info();
+            case Query.OpenObject open -> open(open);
+            case Query.ListObjects list -> listings.list(list);
+            default -> ModelUsers.handles(query) ? state.users.query(query) : runCopyQuery(query);
+        };
     }
 
     private Object runCopyQuery(Query<?> query) {
-        if (query instanceof Query.ListChunks list) {
-            ModelBlobs.Blob blob = state.blobs.all.get(list.blob());
-            return blob == null
-                    ? List.of()
-                    : page(blob, list.fromOrdinal(), list.limit()).stream()
-                            .map(chunk -> blob.beforeFreed.getOrDefault(chunk.id(), chunk))
-                            .toList();
-        } else if (query instanceof Query.ListDeadBlobs list) {
-            return state.blobs.all.entrySet().stream()
-                    .filter(entry -> isDead(entry.getValue()))
-                    .map(Map.Entry::getKey)
-                    .limit(list.limit())
-                    .toList();
-        } else if (query instanceof Query.FindDeadBlobs find) {
-            return state.blobs.all.entrySet().stream()
-                    .filter(entry ->
-                            isDead(entry.getValue()) && (entry.getValue().successor != null) == find.replaced())
-                    .map(Map.Entry::getKey)
-                    .limit(find.limit())
-                    .toList();
-        } else if (query instanceof Query.ListFreed list) {
-            return state.copies.freed.entrySet().stream()
-                    .filter(entry -> entry.getKey().node().equals(list.node()))
-                    .filter(entry -> isAfter(list.after(), entry.getKey().chunk()))
-                    .map(entry -> new Command.FreedCopy(
-                            entry.getKey().node(),
-                            entry.getKey().chunk(),
-                            entry.getValue().index()))
-                    .limit(list.limit())
-                    .toList();
-        } else if (query instanceof Query.FindFreed find) {
-            return state.copies.freed.entrySet().stream()
-                    .filter(entry -> entry.getKey().node().equals(find.node())
-                            && entry.getKey().chunk().equals(find.chunk()))
-                    .map(entry -> new Command.FreedCopy(
-                            find.node(), find.chunk(), entry.getValue().index()))
-                    .findFirst();
-        } else if (query instanceof Query.ListPending list) {
-            return state.copies.pending.entrySet().stream()
-                    .filter(entry -> entry.getKey().node().compareTo(list.from()) >= 0)
-                    .map(entry -> new Query.PendingCopy(
-                            entry.getKey().node(), entry.getKey().chunk(), entry.getValue()))
-                    .limit(list.limit())
-                    .toList();
-        } else if (query instanceof Query.ListRepairs list) {
-            return repairQueue()
-                    .map(item -> blob(item).count > 0 ? item : new Query.RepairItem(item.chunk(), 0, item.rank()))
-                    .filter(item -> list.after().isEmpty()
-                            || FEWEST_COPIES_FIRST.compare(item, list.after().get()) > 0)
-                    .sorted(FEWEST_COPIES_FIRST)
-                    .limit(list.limit())
-                    .toList();
-        } else if (query instanceof Query.FindUnderReplicated find) {
-            Set<ChunkId> lacking = repairQueue()
-                    .filter(item -> blob(item).count > 0 && item.chunk().nodes().size() < item.wanted())
-                    .map(item -> item.chunk().id())
-                    .collect(Collectors.toSet());
-            return find.chunks().stream().filter(lacking::contains).toList();
-        } else if (query instanceof Query.ExplainCopies explain) {
-            return explain.chunks().stream()
-                    .map(chunk -> state.copies.reportedStatus(new ModelCopies.Copy(explain.node(), chunk)))
-                    .toList();
-        } else if (query instanceof Query.ScanChunks scan) {
-            return ModelStripes.wholeStripes(
-                    chunks(),
-                    chunks().filter(chunk -> isAfter(scan.after(), chunk.id()))
-                            .limit(scan.limit())
-                            .toList());
-        } else if (query instanceof Query.GetStripe get) {
-            return ModelStripes.of(state.blobs, get.shard()).filter(stripe -> state.blobs.isLive(get.shard()));
-        } else if (query instanceof Query.ScanSlices scan) {
-            return new ModelSuccessors(state).scan(scan);
-        } else if (query instanceof Query.GetStripeCounts) {
-            return ModelStripes.counts(state.blobs);
-        }
-        throw new AssertionError(query);
+        return switch (query) {
+            case Query.ListChunks list -> {
+                ModelBlobs.Blob blob = state.blobs.all.get(list.blob());
+                yield blob == null
+                        ? List.of()
+                        : page(blob, list.fromOrdinal(), list.limit()).stream()
+                                .map(chunk -> blob.beforeFreed.getOrDefault(chunk.id(), chunk))
+                                .toList();
+            }
+            case Query.ListDeadBlobs list ->
+                state.blobs.all.entrySet().stream()
+                        .filter(entry -> isDead(entry.getValue()))
+                        .map(Map.Entry::getKey)
+                        .limit(list.limit())
+                        .toList();
+            case Query.FindDeadBlobs find ->
+                state.blobs.all.entrySet().stream()
+                        .filter(entry ->
+                                isDead(entry.getValue()) && (entry.getValue().successor != null) == find.replaced())
+                        .map(Map.Entry::getKey)
+                        .limit(find.limit())
+                        .toList();
+            case Query.ListFreed list ->
+                state.copies.freed.entrySet().stream()
+                        .filter(entry -> entry.getKey().node().equals(list.node()))
+                        .filter(entry -> isAfter(list.after(), entry.getKey().chunk()))
+                        .map(entry -> new Command.FreedCopy(
+                                entry.getKey().node(),
+                                entry.getKey().chunk(),
+                                entry.getValue().index()))
+                        .limit(list.limit())
+                        .toList();
+            case Query.FindFreed find ->
+                state.copies.freed.entrySet().stream()
+                        .filter(entry -> entry.getKey().node().equals(find.node())
+                                && entry.getKey().chunk().equals(find.chunk()))
+                        .map(entry -> new Command.FreedCopy(
+                                find.node(), find.chunk(), entry.getValue().index()))
+                        .findFirst();
+            case Query.ListPending list ->
+                state.copies.pending.entrySet().stream()
+                        .filter(entry -> entry.getKey().node().compareTo(list.from()) >= 0)
+                        .map(entry -> new Query.PendingCopy(
+                                entry.getKey().node(), entry.getKey().chunk(), entry.getValue()))
+                        .limit(list.limit())
+                        .toList();
+            case Query.ListRepairs list ->
+                repairQueue()
+                        .map(item -> blob(item).count > 0 ? item : new Query.RepairItem(item.chunk(), 0, item.rank()))
+                        .filter(item -> list.after().isEmpty()
+                                || FEWEST_COPIES_FIRST.compare(
+                                                item, list.after().get())
+                                        > 0)
+                        .sorted(FEWEST_COPIES_FIRST)
+                        .limit(list.limit())
+                        .toList();
+            case Query.FindUnderReplicated find -> {
+                Set<ChunkId> lacking = repairQueue()
+                        .filter(item ->
+                                blob(item).count > 0 && item.chunk().nodes().size() < item.wanted())
+                        .map(item -> item.chunk().id())
+                        .collect(Collectors.toSet());
+                yield find.chunks().stream().filter(lacking::contains).toList();
+            }
+            case Query.ExplainCopies explain ->
+                explain.chunks().stream()
+                        .map(chunk -> state.copies.reportedStatus(new ModelCopies.Copy(explain.node(), chunk)))
+                        .toList();
+            case Query.ScanChunks scan ->
+                ModelStripes.wholeStripes(
+                        chunks(),
+                        chunks().filter(chunk -> isAfter(scan.after(), chunk.id()))
+                                .limit(scan.limit())
+                                .toList());
+            case Query.GetStripe get ->
+                ModelStripes.of(state.blobs, get.shard()).filter(stripe -> state.blobs.isLive(get.shard()));
+            case Query.ScanSlices scan -> new ModelSuccessors(state).scan(scan);
+            case Query.GetStripeCounts _ -> ModelStripes.counts(state.blobs);
+            default -> throw new AssertionError(query);
+        };
     }
 
     private static List<ChunkRecord> page(ModelBlobs.Blob blob, int fromOrdinal, int limit) {

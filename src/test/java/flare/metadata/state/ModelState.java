@@ -113,177 +113,144 @@ public final class ModelState implements SimpleState {
     }
 
     private Object execute(Command<?> command) {
-        if (command instanceof Command.Conditional conditional) {
-            SettingCondition condition = conditional.condition();
-            ModelEntry.require(
-                    buckets.etag(condition.setting()).equals(condition.etag()), Fault.PRECONDITION_FAILED, "changed");
-            return execute(conditional.command());
-        } else if (command instanceof Command.CreateBucket create) {
-            return buckets.create(create);
-        } else if (command instanceof Command.DeleteBucket delete) {
-            return buckets.delete(delete);
-        } else if (command instanceof Command.SetVersioning set) {
-            return buckets.setVersioning(set);
-        } else if (command instanceof Command.SetDocument set) {
-            return buckets.setDocument(set);
-        } else if (command instanceof Command.SetQuota set) {
-            return quotas.set(set);
-        } else if (command instanceof Command.SetLifecycle set) {
-            return lifecycle.set(set);
-        } else if (command instanceof Command.IndexAges index) {
-            return lifecycle.index(index);
-        } else if (command instanceof Command.ExpireVersions expire) {
-            return lifecycle.expire(expire);
-        } else if (command instanceof Command.PassMidnight pass) {
-            return lifecycle.pass(pass);
-        } else if (command instanceof Command.SetObjectLock set) {
-            return locks.set(set);
-        } else if (command instanceof Command.SetRetention set) {
-            return locks.retain(set);
-        } else if (command instanceof Command.SetLegalHold set) {
-            return locks.hold(set);
-        } else if (command instanceof Command.CopyObject copy) {
-            return objects.copy(copy);
-        } else if (command instanceof Command.RenameObject rename) {
-            return objects.rename(rename);
-        } else if (command instanceof Command.AmendVersion amend) {
-            return objects.amend(amend);
-        } else if (command instanceof Command.PutObject put) {
-            return objects.put(put);
-        } else if (command instanceof Command.DeleteObject delete) {
-            return objects.delete(delete);
-        } else if (command instanceof Command.PutReplicaMarker put) {
-            return replicas.putMarker(put);
-        } else if (command instanceof Command.AmendReplica amend) {
-            return replicas.amend(amend);
-        } else if (command instanceof Command.RemoveReplica remove) {
-            return replicas.remove(remove);
-        } else if (command instanceof Command.CreateUpload
-                || command instanceof Command.PutPart
-                || command instanceof Command.CopyPart
-                || command instanceof Command.CompleteUpload
-                || command instanceof Command.AbortUpload
-                || command instanceof Command.ExpireUploads) {
-            return uploads.execute(command);
-        } else if (command instanceof Command.CreateUser
-                || command instanceof Command.RemoveUser
-                || command instanceof Command.EnableUser
-                || command instanceof Command.AddUserKey
-                || command instanceof Command.DeclareUserKey
-                || command instanceof Command.RemoveUserKey
-                || command instanceof Command.EnableUserKey
-                || command instanceof Command.SetUserPolicy
-                || command instanceof IdentityCommand) {
-            return users.execute(
-                    command, entry.version(), entry.now(), cluster.state == null ? 1 : cluster.state.featureLevel());
-        }
-        return executeOnCluster(command);
+        return switch (command) {
+            case Command.Conditional conditional -> {
+                SettingCondition condition = conditional.condition();
+                ModelEntry.require(
+                        buckets.etag(condition.setting()).equals(condition.etag()),
+                        Fault.PRECONDITION_FAILED,
+                        "changed");
+                yield execute(conditional.command());
+            }
+            case Command.CreateBucket create -> buckets.create(create);
+            case Command.DeleteBucket delete -> buckets.delete(delete);
+            case Command.SetVersioning set -> buckets.setVersioning(set);
+            case Command.SetDocument set -> buckets.setDocument(set);
+            case Command.SetQuota set -> quotas.set(set);
+            case Command.SetLifecycle set -> lifecycle.set(set);
+            case Command.IndexAges index -> lifecycle.index(index);
+            case Command.ExpireVersions expire -> lifecycle.expire(expire);
+            case Command.PassMidnight pass -> lifecycle.pass(pass);
+            case Command.SetObjectLock set -> locks.set(set);
+            case Command.SetRetention set -> locks.retain(set);
+            case Command.SetLegalHold set -> locks.hold(set);
+            case Command.CopyObject copy -> objects.copy(copy);
+            case Command.RenameObject rename -> objects.rename(rename);
+            case Command.AmendVersion amend -> objects.amend(amend);
+            case Command.PutObject put -> objects.put(put);
+            case Command.DeleteObject delete -> objects.delete(delete);
+            case Command.PutReplicaMarker put -> replicas.putMarker(put);
+            case Command.AmendReplica amend -> replicas.amend(amend);
+            case Command.RemoveReplica remove -> replicas.remove(remove);
+            case Command.CreateUpload _,
+                    Command.PutPart _,
+                    Command.CopyPart _,
+                    Command.CompleteUpload _,
+                    Command.AbortUpload _,
+                    Command.ExpireUploads _ -> uploads.execute(command);
+            case Command.CreateUser _,
+                    Command.RemoveUser _,
+                    Command.EnableUser _,
+                    Command.AddUserKey _,
+                    Command.DeclareUserKey _,
+                    Command.RemoveUserKey _,
+                    Command.EnableUserKey _,
+                    Command.SetUserPolicy _,
+                    IdentityCommand _ ->
+                users.execute(
+                        command,
+                        entry.version(),
+                        entry.now(),
+                        cluster.state == null ? 1 : cluster.state.featureLevel());
+            default -> executeOnCluster(command);
+        };
     }
 
     private Object executeOnCluster(Command<?> command) {
-        if (command instanceof ChangeCommand<?> change) {
-            Object result = changes.execute(change);
-            if (change instanceof ChangeCommand.SetRules set && set.purpose() == Purpose.REPLICATION) {
-                buckets.get(set.bucket()).tracked = true;
-                buckets.get(set.bucket()).useGlobalIds(cluster);
+        return switch (command) {
+            case ChangeCommand<?> change -> {
+                Object result = changes.execute(change);
+                if (change instanceof ChangeCommand.SetRules set && set.purpose() == Purpose.REPLICATION) {
+                    buckets.get(set.bucket()).tracked = true;
+                    buckets.get(set.bucket()).useGlobalIds(cluster);
+                }
+                yield result;
             }
-            return result;
-        } else if (command instanceof Command.InitCluster init) {
-            return cluster.init(init, buckets);
-        } else if (command instanceof Command.RaiseFeatureLevel raise) {
-            return cluster.raise(raise.level(), sessions);
-        } else if (command instanceof Command.ResetTime reset) {
-            if (entry.resetTime(reset.clock())) {
-                lifecycle.restartAll();
-                sessions.all.values().forEach(session -> session.renewed = entry.now());
+            case Command.InitCluster init -> cluster.init(init, buckets);
+            case Command.RaiseFeatureLevel raise -> cluster.raise(raise.level(), sessions);
+            case Command.ResetTime reset -> {
+                if (entry.resetTime(reset.clock())) {
+                    lifecycle.restartAll();
+                    sessions.all.values().forEach(session -> session.renewed = entry.now());
+                }
+                yield new Command.Done();
             }
-            return new Command.Done();
-        } else if (command instanceof Command.ConfirmTime) {
             // The model's entries report no running time, so there are no gaps.
-            return new Command.Done();
-        } else if (command instanceof Command.SetClusterSettings set) {
-            return cluster.set(set, nodes);
-        } else if (command instanceof Command.SetCoding set) {
-            set.term().ifPresent(entry::requireTerm);
-            return cluster.setCoding(set, nodes);
-        } else if (command instanceof Command.AddNode add) {
-            return nodes.add(add);
-        } else if (command instanceof Command.UpdateNode update) {
-            return nodes.update(update);
-        } else if (command instanceof Command.MarkLost mark) {
-            return nodes.markLost(mark);
-        } else if (command instanceof Command.ReturnNode back) {
-            return nodes.returnNode(back);
-        } else if (command instanceof Command.PlaceNode place) {
-            String zone = nodes.get(place.node()).zone();
-            Command.Done done = nodes.place(place);
-            if (!nodes.get(place.node()).zone().equals(zone)) {
-                workers.restartZoneCheck();
+            case Command.ConfirmTime _ -> new Command.Done();
+            case Command.SetClusterSettings set -> cluster.set(set, nodes);
+            case Command.SetCoding set -> {
+                set.term().ifPresent(entry::requireTerm);
+                yield cluster.setCoding(set, nodes);
             }
-            return done;
-        } else if (command instanceof Command.SetNodeState set) {
-            return nodes.setState(set, copies.hasRecords(set.node()));
-        } else if (command instanceof Command.DrainNode drain) {
-            return nodes.drain(drain);
-        } else if (command instanceof Command.CountSpace count) {
-            return space.count(count);
-        } else if (command instanceof Command.SaveCursor save) {
-            return workers.save(save);
-        } else if (command instanceof Command.SetMasterKeys set) {
-            return keys.set(set);
-        } else if (command instanceof Command.EnableNamedKey enable) {
-            return keys.enable(enable);
-        } else if (command instanceof Command.ControlWorker order) {
-            return workers.control(order);
-        }
-        return executeOnSessions(command);
+            case Command.AddNode add -> nodes.add(add);
+            case Command.UpdateNode update -> nodes.update(update);
+            case Command.MarkLost mark -> nodes.markLost(mark);
+            case Command.ReturnNode back -> nodes.returnNode(back);
+            case Command.PlaceNode place -> {
+                String zone = nodes.get(place.node()).zone();
+                Command.Done done = nodes.place(place);
+                if (!nodes.get(place.node()).zone().equals(zone)) {
+                    workers.restartZoneCheck();
+                }
+                yield done;
+            }
+            case Command.SetNodeState set -> nodes.setState(set, copies.hasRecords(set.node()));
+            case Command.DrainNode drain -> nodes.drain(drain);
+            case Command.CountSpace count -> space.count(count);
+            case Command.SaveCursor save -> workers.save(save);
+            case Command.SetMasterKeys set -> keys.set(set);
+            case Command.EnableNamedKey enable -> keys.enable(enable);
+            case Command.ControlWorker order -> workers.control(order);
+            default -> executeOnSessions(command);
+        };
     }
 
     private Object executeOnSessions(Command<?> command) {
-        if (command instanceof Command.OpenSession open) {
-            return sessions.open(open);
-        } else if (command instanceof Command.RenewSession renew) {
-            Command.Done done = sessions.renew(renew, blobs.all.keySet());
-            copies.abandon(renew.abandoned());
-            return done;
-        } else if (command instanceof Command.CloseSession close) {
-            return sessions.close(close.session());
-        } else if (command instanceof Command.ExpireSession expire) {
-            entry.requireTerm(expire.term());
-            return sessions.close(expire.session());
-        }
-        return executeOnCopies(command);
+        return switch (command) {
+            case Command.OpenSession open -> sessions.open(open);
+            case Command.RenewSession renew -> {
+                Command.Done done = sessions.renew(renew, blobs.all.keySet());
+                copies.abandon(renew.abandoned());
+                yield done;
+            }
+            case Command.CloseSession close -> sessions.close(close.session());
+            case Command.ExpireSession expire -> {
+                entry.requireTerm(expire.term());
+                yield sessions.close(expire.session());
+            }
+            default -> executeOnCopies(command);
+        };
     }
 
     private Object executeOnCopies(Command<?> command) {
-        if (command instanceof Command.FreeBlob free) {
-            return copies.freeBlob(free);
-        } else if (command instanceof Command.FreeOrphans orphans) {
-            return copies.freeOrphans(orphans);
-        } else if (command instanceof Command.AdoptCopies adopt) {
-            return copies.adopt(adopt);
-        } else if (command instanceof Command.ClearFreed clear) {
-            return copies.clearFreed(clear);
-        } else if (command instanceof Command.PlanCopy plan) {
-            return copies.plan(plan);
-        } else if (command instanceof Command.CommitCopy commit) {
-            return copies.commit(commit);
-        } else if (command instanceof Command.AbandonCopy abandon) {
-            return copies.abandon(abandon);
-        } else if (command instanceof Command.RetireCopy retire) {
-            entry.requireTerm(retire.term());
-            return copies.drop(new Copy(retire.node(), retire.chunk()), retire.others(), OptionalLong.empty());
-        } else if (command instanceof Command.DropCopy drop) {
-            return copies.drop(new Copy(drop.node(), drop.chunk()), List.of(), drop.checkedAt());
-        } else if (command instanceof Command.DropShard drop) {
-            return copies.dropShard(drop);
-        } else if (command instanceof Command.AddSuccessor add) {
-            return new ModelSuccessors(this).add(add);
-        } else if (command instanceof Command.ReplaceBlobs replace) {
-            return new ModelSuccessors(this).replace(replace);
-        } else if (command instanceof Command.AlignChunks align) {
-            return copies.align(align);
-        }
-        throw new AssertionError(command);
+        return switch (command) {
+            case Command.FreeBlob free -> copies.freeBlob(free);
+            case Command.FreeOrphans orphans -> copies.freeOrphans(orphans);
+            case Command.AdoptCopies adopt -> copies.adopt(adopt);
+            case Command.ClearFreed clear -> copies.clearFreed(clear);
+            case Command.PlanCopy plan -> copies.plan(plan);
+            case Command.CommitCopy commit -> copies.commit(commit);
+            case Command.AbandonCopy abandon -> copies.abandon(abandon);
+            case Command.RetireCopy retire -> {
+                entry.requireTerm(retire.term());
+                yield copies.drop(new Copy(retire.node(), retire.chunk()), retire.others(), OptionalLong.empty());
+            }
+            case Command.DropCopy drop -> copies.drop(new Copy(drop.node(), drop.chunk()), List.of(), drop.checkedAt());
+            case Command.DropShard drop -> copies.dropShard(drop);
+            case Command.AddSuccessor add -> new ModelSuccessors(this).add(add);
+            case Command.ReplaceBlobs replace -> new ModelSuccessors(this).replace(replace);
+            case Command.AlignChunks align -> copies.align(align);
+            default -> throw new AssertionError(command);
+        };
     }
 }

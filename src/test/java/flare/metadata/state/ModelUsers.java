@@ -120,77 +120,89 @@ final class ModelUsers {
 
     private ModelUser change(Command<?> command, Instant now) {
         ModelUser user;
-        if (command instanceof Command.CreateUser create) {
-            user = create(create.profile(), create.key(), now);
-        } else if (command instanceof Command.EnableUser enable) {
-            user = get(enable.user());
-            user.enabled = enable.enabled();
-        } else if (command instanceof Command.AddUserKey add) {
-            user = get(add.user());
-            putKey(user, add.key(), KeyOptions.NONE, KeyMode.ADD, now);
-        } else if (command instanceof Command.DeclareUserKey declare) {
-            user = get(declare.user());
-            UserKey old = user.keys.get(declare.key().accessKey());
-            KeyOptions kept = old == null
-                    ? KeyOptions.NONE
-                    : new KeyOptions(old.name(), old.expires(), Optional.ofNullable(user.limits.get(old.accessKey())));
-            putKey(user, declare.key(), kept, KeyMode.DECLARE, now);
-        } else if (command instanceof Command.RemoveUserKey remove) {
-            user = get(remove.user());
-            key(user, remove.accessKey());
-            user.keys.remove(remove.accessKey());
-            user.limits.remove(remove.accessKey());
-        } else if (command instanceof Command.EnableUserKey enable) {
-            user = get(enable.user());
-            UserKey old = key(user, enable.accessKey());
-            boolean renewed = renewsKeys && enable.enabled() && !old.enabled();
-            user.keys.put(
-                    old.accessKey(),
-                    new UserKey(
-                            old.credentials(),
-                            old.created().plusMillis(renewed ? 1 : 0),
-                            enable.enabled(),
-                            old.declared(),
-                            old.name(),
-                            old.expires(),
-                            old.limited(),
-                            renewed ? serial : old.serial()));
-        } else {
-            Command.SetUserPolicy set = (Command.SetUserPolicy) command;
-            user = get(set.user());
-            boolean had = user.policies.remove(set.name()) != null;
-            ModelEntry.require(had || set.document().isPresent(), Fault.NO_SUCH_USER_POLICY, "policy");
-            set.document().ifPresent(document -> user.policies.put(set.name(), document));
+        switch (command) {
+            case Command.CreateUser create -> user = create(create.profile(), create.key(), now);
+            case Command.EnableUser enable -> {
+                user = get(enable.user());
+                user.enabled = enable.enabled();
+            }
+            case Command.AddUserKey add -> {
+                user = get(add.user());
+                putKey(user, add.key(), KeyOptions.NONE, KeyMode.ADD, now);
+            }
+            case Command.DeclareUserKey declare -> {
+                user = get(declare.user());
+                UserKey old = user.keys.get(declare.key().accessKey());
+                KeyOptions kept = old == null
+                        ? KeyOptions.NONE
+                        : new KeyOptions(
+                                old.name(), old.expires(), Optional.ofNullable(user.limits.get(old.accessKey())));
+                putKey(user, declare.key(), kept, KeyMode.DECLARE, now);
+            }
+            case Command.RemoveUserKey remove -> {
+                user = get(remove.user());
+                key(user, remove.accessKey());
+                user.keys.remove(remove.accessKey());
+                user.limits.remove(remove.accessKey());
+            }
+            case Command.EnableUserKey enable -> {
+                user = get(enable.user());
+                UserKey old = key(user, enable.accessKey());
+                boolean renewed = renewsKeys && enable.enabled() && !old.enabled();
+                user.keys.put(
+                        old.accessKey(),
+                        new UserKey(
+                                old.credentials(),
+                                old.created().plusMillis(renewed ? 1 : 0),
+                                enable.enabled(),
+                                old.declared(),
+                                old.name(),
+                                old.expires(),
+                                old.limited(),
+                                renewed ? serial : old.serial()));
+            }
+            default -> {
+                Command.SetUserPolicy set = (Command.SetUserPolicy) command;
+                user = get(set.user());
+                boolean had = user.policies.remove(set.name()) != null;
+                ModelEntry.require(had || set.document().isPresent(), Fault.NO_SUCH_USER_POLICY, "policy");
+                set.document().ifPresent(document -> user.policies.put(set.name(), document));
+            }
         }
         return user;
     }
 
     private ModelUser changeIdentity(IdentityCommand command, Instant now) {
         ModelUser user;
-        if (command instanceof IdentityCommand.CreateUserWithDefaults create) {
-            user = create(create.profile(), create.key(), now);
-            user.attached.put(PolicyName.OWN_KEYS, false);
-        } else if (command instanceof IdentityCommand.ChangeUser change) {
-            user = get(change.user());
-            change.policies().add().forEach(shared::require);
-            change.groups().add().forEach(shared::require);
-            assign(user.attached, change.policies());
-            assign(user.groups, change.groups());
-        } else if (command instanceof IdentityCommand.PutKey put) {
-            user = get(put.user());
-            putKey(user, put.key(), put.options(), put.mode(), now);
-        } else if (command instanceof IdentityCommand.ChangeTrustRules change) {
-            user = get(change.user());
-            user.trustRules.removeAll(change.rules().remove());
-            change.rules().add().stream()
-                    .filter(rule -> !user.trustRules.contains(rule))
-                    .forEach(user.trustRules::add);
-        } else if (command instanceof IdentityCommand.SetSessionSecret set) {
-            user = get(set.user());
-            user.sessionSecret = Optional.of(set.secret());
-            user.sessionGeneration += set.replace() ? 1 : 0;
-        } else {
-            user = logIn((IdentityCommand.LogInExternal) command, now);
+        switch (command) {
+            case IdentityCommand.CreateUserWithDefaults create -> {
+                user = create(create.profile(), create.key(), now);
+                user.attached.put(PolicyName.OWN_KEYS, false);
+            }
+            case IdentityCommand.ChangeUser change -> {
+                user = get(change.user());
+                change.policies().add().forEach(shared::require);
+                change.groups().add().forEach(shared::require);
+                assign(user.attached, change.policies());
+                assign(user.groups, change.groups());
+            }
+            case IdentityCommand.PutKey put -> {
+                user = get(put.user());
+                putKey(user, put.key(), put.options(), put.mode(), now);
+            }
+            case IdentityCommand.ChangeTrustRules change -> {
+                user = get(change.user());
+                user.trustRules.removeAll(change.rules().remove());
+                change.rules().add().stream()
+                        .filter(rule -> !user.trustRules.contains(rule))
+                        .forEach(user.trustRules::add);
+            }
+            case IdentityCommand.SetSessionSecret set -> {
+                user = get(set.user());
+                user.sessionSecret = Optional.of(set.secret());
+                user.sessionGeneration += set.replace() ? 1 : 0;
+            }
+            default -> user = logIn((IdentityCommand.LogInExternal) command, now);
         }
         return user;
     }

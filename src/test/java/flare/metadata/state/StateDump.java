@@ -294,21 +294,24 @@ final class StateDump {
     }
 
     private static String text(Object result) {
-        if (result instanceof Query.OpenedObject opened && opened.content() instanceof StoredContent.Inline inline) {
-            return opened.info() + Arrays.toString(inline.bytes());
-        } else if (result instanceof Query.OpenedObject opened
-                && opened.content() instanceof StoredContent.Extents content) {
-            List<String> extents = new ArrayList<>();
-            content.extents().forEach(extent -> extents.add(text(extent)));
-            return opened.info() + " " + extents + content.firstChunks() + opened.part();
-        } else if (result instanceof Query.VersionPage page) {
-            return page.versions()
-                    + texts(page.commonPrefixes())
-                    + page.next().map(mark -> Arrays.toString(mark.key()) + mark.version());
-        } else if (result instanceof Query.ObjectPage page) {
-            return page.objects() + texts(page.commonPrefixes()) + page.next().map(Arrays::toString);
-        }
-        return String.valueOf(result);
+        return switch (result) {
+            case Query.OpenedObject opened
+            when opened.content() instanceof StoredContent.Inline inline ->
+                opened.info() + Arrays.toString(inline.bytes());
+            case Query.OpenedObject opened
+            when opened.content() instanceof StoredContent.Extents content -> {
+                List<String> extents = new ArrayList<>();
+                content.extents().forEach(extent -> extents.add(text(extent)));
+                yield opened.info() + " " + extents + content.firstChunks() + opened.part();
+            }
+            case Query.VersionPage page ->
+                page.versions()
+                        + texts(page.commonPrefixes())
+                        + page.next().map(mark -> Arrays.toString(mark.key()) + mark.version());
+            case Query.ObjectPage page ->
+                page.objects() + texts(page.commonPrefixes()) + page.next().map(Arrays::toString);
+            default -> String.valueOf(result);
+        };
     }
 
     private static String texts(List<byte[]> prefixes) {

@@ -117,17 +117,20 @@ public final class S3Targets {
                     Operation operation =
                             Router.route(words[0], raw, Headers.of(Map.<String, String>of()), Optional.empty());
                     Target.require(operation.route().rule().method().equals(words[0]), "a route of this method");
-                    if (operation.route() == BucketRoute.LIST_OBJECTS) {
-                        ListQuery.parse(ListQuery.Version.V1, BucketRef.named(BUCKET), raw, MAX_PAGE)
-                                .request();
-                    } else if (operation.route() == BucketRoute.LIST_OBJECTS_V2) {
-                        ListQuery query = ListQuery.parse(ListQuery.Version.V2, BucketRef.named(BUCKET), raw, MAX_PAGE);
-                        Target.require(query.request().limit() <= MAX_PAGE, "no page is longer than allowed");
-                    } else if (operation.route() == BucketRoute.LIST_VERSIONS) {
-                        VersionsQuery.parse(BucketRef.named(BUCKET), raw, MAX_PAGE)
-                                .request();
-                    } else if (operation.route() == BucketRoute.LIST_UPLOADS) {
-                        UploadsQuery.parse(BucketRef.named(BUCKET), raw, MAX_PAGE);
+                    switch (operation.route()) {
+                        case BucketRoute.LIST_OBJECTS ->
+                            ListQuery.parse(ListQuery.Version.V1, BucketRef.named(BUCKET), raw, MAX_PAGE)
+                                    .request();
+                        case BucketRoute.LIST_OBJECTS_V2 -> {
+                            ListQuery query =
+                                    ListQuery.parse(ListQuery.Version.V2, BucketRef.named(BUCKET), raw, MAX_PAGE);
+                            Target.require(query.request().limit() <= MAX_PAGE, "no page is longer than allowed");
+                        }
+                        case BucketRoute.LIST_VERSIONS ->
+                            VersionsQuery.parse(BucketRef.named(BUCKET), raw, MAX_PAGE)
+                                    .request();
+                        case BucketRoute.LIST_UPLOADS -> UploadsQuery.parse(BucketRef.named(BUCKET), raw, MAX_PAGE);
+                        default -> {}
                     }
                 });
     }

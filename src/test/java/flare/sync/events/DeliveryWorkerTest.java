@@ -46,7 +46,7 @@ class DeliveryWorkerTest extends DeliveryFixture {
             if (choice < 30) {
                 String key = "k" + random.nextInt(12);
                 cluster.put(id, key, "e" + round);
-                written.computeIfAbsent(cluster.saved(id).bucketName() + "/" + key, unused -> new ArrayList<>())
+                written.computeIfAbsent(cluster.saved(id).bucketName() + "/" + key, _ -> new ArrayList<>())
                         .add("e" + round);
             } else if (choice < 130) {
                 respondRandomly(random, round / 500 % 4 == 1);
@@ -65,7 +65,7 @@ class DeliveryWorkerTest extends DeliveryFixture {
         for (Attempt attempt : cluster.accepted) {
             if (ids.add(attempt.message().id())) {
                 firstArrivals
-                        .computeIfAbsent(attempt.message().key(), unused -> new ArrayList<>())
+                        .computeIfAbsent(attempt.message().key(), _ -> new ArrayList<>())
                         .add(attempt.field("/s3/object/eTag"));
             }
         }

@@ -39,7 +39,7 @@ public final class AuditLines {
     }
 
     /** Returns the values of the fields, separated by spaces, with a dash for an absent field. */
-    public static String values(JsonNode line, String fields) {
+    public static String fieldValues(JsonNode line, String fields) {
         return String.join(
                 " ",
                 Stream.of(fields.split(" ", -1))

@@ -1,7 +1,7 @@
 package flare.telemetry.audit;
 
 import static flare.telemetry.audit.AuditLines.awaitTrue;
-import static flare.telemetry.audit.AuditLines.values;
+import static flare.telemetry.audit.AuditLines.fieldValues;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -298,7 +298,8 @@ class AuditLogTest {
                 AuditLog log = start(receiver.settings() + ", webhook.timeout = 200ms, file = \"" + file + "\"")) {
             write(log, 50);
             awaitTrue(() -> isFailing("webhook") && AuditLines.read(file).size() == 50);
-            assertThat(values(AuditLines.read(file).get(49), "log seq api")).isEqualTo("audit 50 s3");
+            assertThat(fieldValues(AuditLines.read(file).get(49), "log seq api"))
+                    .isEqualTo("audit 50 s3");
         }
         assertThat(dropped("webhook")).isEqualTo(50);
     }

@@ -92,8 +92,7 @@ final class TransferQueue {
 
     private Budget disk(NodeId node) {
         return disks.computeIfAbsent(
-                node,
-                _ -> new Budget(DISK_SLOTS, (double) settings.diskRate().bytes()));
+                node, _ -> new Budget(DISK_SLOTS, (double) settings.diskRate().bytes()));
     }
 
     private synchronized void release(Transfer transfer) {

@@ -73,7 +73,7 @@ final class LogPoller {
     }
 
     @SuppressWarnings("UndefinedEquals") // the futures are compared by identity
-private synchronized boolean add(Cursor position, CompletableFuture<Optional<ChangePage>> page) {
+    private synchronized boolean add(Cursor position, CompletableFuture<Optional<ChangePage>> page) {
         boolean isFirst = !waiting.containsKey(position);
         waiting.computeIfAbsent(position, absent -> new HashSet<>()).add(page);
         if (!timerRunning) {

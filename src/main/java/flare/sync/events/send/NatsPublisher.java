@@ -87,7 +87,8 @@ final class NatsPublisher implements Publisher {
             builder.server("nats://" + Hosts.toUriAuthority(server));
         }
         if (options.usesTls()) {
-            builder.sslContext(options.trust().orElse(SSLContext.getDefault())).hostnameResolveMode(Options.HostnameResolveMode.Unresolved);
+            builder.sslContext(options.trust().orElse(SSLContext.getDefault()))
+                    .hostnameResolveMode(Options.HostnameResolveMode.Unresolved);
         }
         options.find(TargetOption.USER).ifPresent(user -> builder.userInfo(user, options.get(TargetOption.PASSWORD)));
         options.find(TargetOption.AUTH_TOKEN).ifPresent(token -> builder.token(token.toCharArray()));

@@ -17,7 +17,7 @@ class LocalContentTest {
         try {
             CompletableFuture<Boolean> ended = new CompletableFuture<>();
             Source<ByteString, ?> stalled = Source.<ByteString>never()
-                    .watchTermination((unused, done) -> done.handle((result, failure) -> ended.complete(true)));
+                    .watchTermination((_, done) -> done.handle((result, failure) -> ended.complete(true)));
             assertThat(LocalContent.collect(stalled, Duration.ofMillis(1), kit.system()))
                     .failsWithin(Duration.ofSeconds(30));
             assertThat(ended).succeedsWithin(Duration.ofSeconds(30));
