@@ -1,5 +1,6 @@
 package flare;
 
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.equivalentTo;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.simpleName;
@@ -19,6 +20,8 @@ import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
+import flare.util.Hashes;
+import flare.util.Labels;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -97,7 +100,8 @@ class ArchitectureTest {
             .resideInAPackage("flare.auth.sigv4..")
             .should()
             .onlyDependOnClassesThat(resideInAnyPackage(
-                    "flare.auth.sigv4..", "flare.model..", "java..", "javax.crypto..", "org.jspecify.."));
+                            "flare.auth.sigv4..", "flare.model..", "java..", "javax.crypto..", "org.jspecify..")
+                    .or(equivalentTo(Hashes.class)));
 
     @ArchTest
     static final ArchRule POLICIES_ARE_PURE = classes()
@@ -110,6 +114,7 @@ class ArchitectureTest {
                             "java..",
                             "com.fasterxml.jackson..",
                             "org.jspecify..")
+                    .or(equivalentTo(Labels.class))
                     .or(nameMatching("flare\\.auth\\.iam\\.(Principal(\\$.*)?|Restrictions)")));
 
     /** The other metadata subpackages have public classes only for each other. */
