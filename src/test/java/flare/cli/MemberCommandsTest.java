@@ -43,7 +43,7 @@ class MemberCommandsTest extends FlareCommandFixture {
         assertThat(run("node", "undrain", "4")).isZero();
         assertThat(requests)
                 .containsExactly(
-                        "POST /admin/nodes/add?url=http%3A%2F%2Fh%3A9003&zone=r+1&weight=2.5 null",
+                        "POST /admin/nodes/add?url=http%3A%2F%2Fh%3A9003&zone=r%201&weight=2.5 null",
                         "POST /admin/nodes/add?url=http%3A%2F%2Fh%3A9003&zone= null",
                         "POST /admin/nodes/4/place?zone= null",
                         "POST /admin/nodes/4/active null");

@@ -28,7 +28,7 @@ class ObjectCommandsTest extends FlareCommandFixture {
                 .isZero();
         assertThat(requests).hasSize(2);
         assertThat(requests.get(0))
-                .startsWith("GET /admin/objects/locate?bucket=photos&key=a+b&version=null&verify=true&limit=16 ");
+                .startsWith("GET /admin/objects/locate?bucket=photos&key=a%20b&version=null&verify=true&limit=16 ");
         assertThat(requests.get(1)).contains("&limit=16&from=51 ");
         assertThat(out.toString())
                 .contains("photos/a b, version null, 100 bytes, ETag e, last modified 2026-01-02T03:04:05Z")

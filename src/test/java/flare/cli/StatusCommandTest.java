@@ -172,7 +172,7 @@ class StatusCommandTest extends FlareCommandFixture {
     void showsSpaceUsage() {
         response = space(true);
         assertThat(run("space", "--after", "a b", "--limit", "7")).isZero();
-        assertThat(requests.get(0)).startsWith("GET /admin/space?limit=7&after=a+b ");
+        assertThat(requests.get(0)).startsWith("GET /admin/space?limit=7&after=a%20b ");
         assertThat(out.toString())
                 .contains(
                         "stored    2.0 KiB in objects, 1.0 KiB in noncurrent versions, 5 bytes in incomplete uploads\n")

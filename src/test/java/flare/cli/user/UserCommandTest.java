@@ -222,7 +222,7 @@ class UserCommandTest {
         assertThat(out.toString()).contains("Denied by statement 2.");
         assertThat(requests)
                 .containsExactly(
-                        "GET /admin/users/anna/can?action=s3%3AGetObject&resource=b%2Fa%2Bb+c&context=aws%3AReferer%3Da%3Db");
+                        "GET /admin/users/anna/can?action=s3%3AGetObject&resource=b%2Fa%2Bb%20c&context=aws%3AReferer%3Da%3Db");
     }
 
     @Test
