@@ -33,6 +33,8 @@ public final class XmlElement {
 
     static final int MAX_ELEMENTS = 12_000;
 
+    private static final int MAX_ESCAPED_CHARACTERS = 50_000_000;
+
     private static final XMLInputFactory FACTORY = factory();
 
     private static final int MAX_QUOTED_CHARACTERS = 40;
@@ -53,6 +55,9 @@ public final class XmlElement {
         factory.setProperty(XMLInputFactory.IS_SUPPORTING_EXTERNAL_ENTITIES, false);
         factory.setProperty(XMLInputFactory.IS_REPLACING_ENTITY_REFERENCES, true);
         factory.setProperty(XMLInputFactory.IS_COALESCING, true);
+        // The JDK counts each escaped character, such as &amp;, toward these limits. Their default is only 100,000.
+        factory.setProperty("jdk.xml.maxGeneralEntitySizeLimit", MAX_ESCAPED_CHARACTERS);
+        factory.setProperty("jdk.xml.totalEntitySizeLimit", MAX_ESCAPED_CHARACTERS);
         return factory;
     }
 

@@ -31,6 +31,16 @@ class XmlElementTest {
         assertThat(root.only("Quiet").text()).isEqualTo("true");
     }
 
+    @Test
+    void readsAThousandKeysWithManyEscapedCharacters() {
+        String object = "<Object><Key>" + "a&amp;".repeat(512) + "</Key></Object>";
+
+        XmlElement root = parse("<Delete>" + object.repeat(1000) + "</Delete>");
+
+        assertThat(root.all("Object")).hasSize(1000);
+        assertThat(root.all("Object").getLast().value("Key")).isEqualTo("a&".repeat(512));
+    }
+
     @ParameterizedTest
     @ValueSource(
             strings = {
