@@ -29,7 +29,9 @@ record SigningKeys(JWKSet set) {
             try {
                 // The library rejects a whole set if it cannot read one of the keys.
                 JWKSet.parse(Map.of("keys", Collections.singletonList(entry))).getKeys().stream()
-                        .filter(key -> key instanceof ECKey || (key instanceof RSAKey && key.size() >= MIN_RSA_BITS))
+                        .filter(key -> key instanceof ECKey ec
+                                ? ECKey.SUPPORTED_CURVES.contains(ec.getCurve())
+                                : key instanceof RSAKey && key.size() >= MIN_RSA_BITS)
                         .filter(key -> !KeyUse.ENCRYPTION.equals(key.getKeyUse()))
                         .forEach(keys::add);
             } catch (ParseException | RuntimeException e) {
