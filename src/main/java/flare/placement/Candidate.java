@@ -10,6 +10,11 @@ import flare.model.NodeId;
  */
 public record Candidate(NodeId node, String zone, String disk, double weight, boolean usable, boolean stopping) {
 
+    /** The form that docs/embedding.md shows. */
+    public Candidate(NodeId node, String zone, double weight, boolean usable) {
+        this(node, zone, "", weight, usable, false);
+    }
+
     /** A node on an unknown disk is assumed to have that disk to itself. */
     String assumedDisk() {
         return disk.isEmpty() ? "node " + node : disk;

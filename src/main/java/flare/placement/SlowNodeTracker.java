@@ -36,12 +36,15 @@ public final class SlowNodeTracker {
     private final Map<NodeId, History> histories = new ConcurrentHashMap<>();
 
     /**
-     * Creates a tracker.
+     * Creates a tracker that logs the ids of nodes. This is the form that docs/embedding.md shows.
      *
      * @param transfers the kind of transfer for log messages, such as "reads"
      * @param nanos a monotonic clock, such as {@link System#nanoTime}
-     * @param names returns the name of a node for log messages
      */
+    public SlowNodeTracker(String transfers, LongSupplier nanos) {
+        this(transfers, nanos, NodeId::toString);
+    }
+
     public SlowNodeTracker(String transfers, LongSupplier nanos, Function<NodeId, String> names) {
         this.names = names;
         this.transfers = transfers;
