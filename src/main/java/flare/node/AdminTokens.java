@@ -19,6 +19,7 @@ import java.util.function.IntSupplier;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * The tokens that the admin port accepts. Unless a token is configured, a server with {@code flare.peers} or with root
@@ -79,13 +80,16 @@ final class AdminTokens {
                         : "-" + UUID.nameUUIDFromBytes(token.getBytes(StandardCharsets.US_ASCII))));
     }
 
-    private synchronized void store() {
+    synchronized void store() {
         String token = current();
         Path own = ownFile(token);
-        // Restore a deleted file, but create no directory then, because its disk may have been unmounted.
-        if (token.equals(attempted) && !(stored && Files.notExists(own) && Files.isDirectory(directory))) {
+        boolean isRepeated = token.equals(attempted);
+        // Repeat a failed write and restore a deleted file. Create no directory then, because its disk may be
+        // unmounted.
+        if (isRepeated && ((stored && Files.exists(own)) || !Files.isDirectory(directory))) {
             return;
         }
+        Level level = isRepeated && !stored ? Level.DEBUG : Level.WARN;
         Path usual = directory.resolve(AdminSettings.TOKEN_FILE);
         byte[] content = (token + "\n").getBytes(StandardCharsets.US_ASCII);
         attempted = token;
@@ -97,11 +101,12 @@ final class AdminTokens {
             }
             stored = true;
         } catch (IOException e) {
-            LOG.warn(
-                    "Cannot store the admin token in {}: {}. The flare commands may not find it. Set FLARE_DATA_DIR"
-                            + " to a writable directory, or set FLARE_ADMIN_TOKEN.",
-                    usual,
-                    IoReason.of(e));
+            LOG.atLevel(level)
+                    .log(
+                            "Cannot store the admin token in {}: {}. The flare commands may not find it. Free some space, set"
+                                    + " FLARE_DATA_DIR to a writable directory, or set FLARE_ADMIN_TOKEN.",
+                            usual,
+                            IoReason.of(e));
         }
     }
 }

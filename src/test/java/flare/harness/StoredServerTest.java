@@ -139,11 +139,12 @@ class StoredServerTest {
             assertThat(client.answer(Optional.of(GoldenServer.ROOT), "PUT", "/open/later", "later")
                             .statusCode())
                     .isIn(503, 507);
-            assertThat(Admin.featureLevel(admin)).isEqualTo(store.level());
+            assertThat(server.isReady()).isFalse();
 
             Files.delete(ballast);
             eventually(server, () -> client.put("/open/later", "later"));
-            assertThat(Admin.featureLevel(admin)).isEqualTo(FeatureLevel.BASELINE);
+            // The full disk had no space for the admin token either.
+            eventually(server, () -> assertThat(Admin.featureLevel(admin)).isEqualTo(FeatureLevel.BASELINE));
             server.awaitReady();
             assertWhole(store, objects, admin);
         }
