@@ -1,5 +1,6 @@
 package flare.metadata.recovery;
 
+import flare.config.InvalidSettingException;
 import flare.config.RaftSettings;
 import flare.config.UncheckedSettings;
 import flare.metadata.FeatureLevel;
@@ -130,6 +131,10 @@ public final class MetadataImport {
         String host = raft.peers().isEmpty()
                 ? "127.0.0.1"
                 : settings.text(settings.isSet("flare.advertise") ? "flare.advertise" : "flare.bind");
+        if (raft.join() && settings.isSet("flare.advertise")) {
+            throw new InvalidSettingException("This machine (" + host + ") is not in the list of peers. Import on a"
+                    + " listed machine, and set --advertise to its entry.");
+        }
         return RaftMembers.of(raft, host).own().toString();
     }
 

@@ -6,7 +6,6 @@ import flare.metadata.Referent;
 import flare.metadata.fsck.ChunkUsers;
 import flare.metadata.state.RocksState;
 import flare.model.ChunkId;
-import flare.model.Machine;
 import flare.model.NodeId;
 import flare.model.NodeInfo;
 import flare.model.layout.ChunkRecord;
@@ -58,8 +57,9 @@ final class MissingData {
         if (holders.isEmpty()) {
             return List.of();
         }
+        // Compare the hosts, because peers at different loopback addresses also have their own directories.
         if (holders.stream()
-                        .map(usage -> Machine.of(usage.node().url()))
+                        .map(usage -> usage.node().url().getHost())
                         .distinct()
                         .count()
                 > 1) {
