@@ -150,7 +150,7 @@ final class TemporaryServer implements AutoCloseable {
                         Instant.now(),
                         REQUEST_TIMEOUT);
         try {
-            // HttpClient would take longer to initialize.
+            // HttpURLConnection initializes faster than HttpClient.
             HttpURLConnection connection =
                     (HttpURLConnection) endpoint.resolve(signed.rawPath() + "?" + signed.rawQuery())
                             .toURL()

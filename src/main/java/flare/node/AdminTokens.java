@@ -84,8 +84,8 @@ final class AdminTokens {
         String token = current();
         Path own = ownFile(token);
         boolean isRepeated = token.equals(attempted);
-        // Repeat a failed write and restore a deleted file. Create no directory then, because its disk may be
-        // unmounted.
+        // Write the same token again only if the last write failed or the file was deleted.
+        // A missing directory is not recreated, because its disk may have been unmounted.
         if (isRepeated && ((stored && Files.exists(own)) || !Files.isDirectory(directory))) {
             return;
         }

@@ -10,7 +10,7 @@ import flare.model.NodeId;
  */
 public record Candidate(NodeId node, String zone, String disk, double weight, boolean usable, boolean stopping) {
 
-    /** The form that docs/embedding.md shows. */
+    /** Creates a running node on an unknown disk. This constructor is public API (docs/embedding.md). */
     public Candidate(NodeId node, String zone, double weight, boolean usable) {
         this(node, zone, "", weight, usable, false);
     }

@@ -36,7 +36,7 @@ public final class SlowNodeTracker {
     private final Map<NodeId, History> histories = new ConcurrentHashMap<>();
 
     /**
-     * Creates a tracker that logs the ids of nodes. This is the form that docs/embedding.md shows.
+     * Creates a tracker that logs the ids of nodes. This constructor is public API (docs/embedding.md).
      *
      * @param transfers the kind of transfer for log messages, such as "reads"
      * @param nanos a monotonic clock, such as {@link System#nanoTime}

@@ -9,7 +9,7 @@ import java.util.function.Supplier;
 /** Reports data that a download could not read, until that data is readable or deleted. */
 public final class FailedReadsCheck {
 
-    /** The name of the finding. It differs from the name of the check, under which the doctor reports an incomplete check. */
+    /** Marks findings about lost data. If the check itself fails, the doctor reports that under another name. */
     static final String UNREADABLE = "unreadable data";
 
     private FailedReadsCheck() {}

@@ -57,7 +57,7 @@ final class MissingData {
         if (holders.isEmpty()) {
             return List.of();
         }
-        // Compare the hosts, because peers at different loopback addresses also have their own directories.
+        // Each loopback address counts as a machine here, because its disks are not among the given directories.
         if (holders.stream()
                         .map(usage -> usage.node().url().getHost())
                         .distinct()

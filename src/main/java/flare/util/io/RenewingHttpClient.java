@@ -77,7 +77,7 @@ public final class RenewingHttpClient {
         return result;
     }
 
-    /** Stops the client once its requests in flight have ended, without waiting for them. */
+    /** Begins an orderly shutdown and returns at once. Requests in flight are allowed to finish. */
     public synchronized void close() {
         closed = true;
         if (client != null) {
