@@ -129,7 +129,8 @@ final class CatchUpAppender extends GrpcLogAppender {
                 && awaitedCommit.compareAndSet(awaited, RaftLog.INVALID_LOG_INDEX)) {
             triggerHeartbeat();
         }
-        return super.shouldSendAppendEntries();
+        // Ratis also returns true while it has no stream to the follower. With nothing to send, its thread then spins.
+        return hasAppendEntries() || getHeartbeatWaitTimeMs() <= 0;
     }
 
     @Override

@@ -57,6 +57,7 @@ class CatchUpAppenderTest {
     private final RaftGroup group = RaftGroup.valueOf(RaftGroupId.randomId(), current, behind);
 
     private long matchIndex = RaftLog.INVALID_LOG_INDEX;
+    private long nextIndex;
 
     @TempDir
     Path root;
@@ -89,6 +90,21 @@ class CatchUpAppenderTest {
                         .as("a heartbeat is due")
                         .isEqualTo(matchIndex == 2);
             }
+        }
+    }
+
+    @Test
+    void waitsForTheNextHeartbeatIfItHasNoStreamAndNoEntries() throws IOException {
+        try (RaftServer server = start(current, LAST_TERM, 1)) {
+            CatchUpAppender appender = new CatchUpAppender(
+                    server.getDivision(group.getGroupId()), fakeLeader(), emptyFollower(() -> {}), new LogAppenders());
+
+            nextIndex = COMMON_ENTRIES + 1;
+
+            assertThat(appender.getWaitTimeMs()).isPositive();
+            assertThat(appender.shouldSendAppendEntries()).isFalse();
+            appender.triggerHeartbeat();
+            assertThat(appender.shouldSendAppendEntries()).isTrue();
         }
     }
 
@@ -184,10 +200,11 @@ class CatchUpAppenderTest {
         return fake(FollowerInfo.class, (self, method, arguments) -> switch (method.getName()) {
             case "getId" -> behind.getId();
             case "getName" -> behind.toString();
-            case "getNextIndex", "getSnapshotIndex" -> 0L;
+            case "getNextIndex" -> nextIndex;
+            case "getSnapshotIndex" -> 0L;
             case "getMatchIndex" -> matchIndex;
             case "getCommitIndex" -> RaftLog.INVALID_LOG_INDEX;
-            case "getLastHeartbeatSendTime" -> Timestamp.currentTime();
+            case "getLastHeartbeatSendTime", "getLastRpcSendTime" -> Timestamp.currentTime();
             case "getLastRpcResponseTime" -> {
                 onHeartbeatCheck.run();
                 // A time in the future keeps a pause of the JVM from making a regular heartbeat due.
