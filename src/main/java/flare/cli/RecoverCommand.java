@@ -36,7 +36,7 @@ final class RecoverCommand implements Runnable {
             "The last writes may be missing, because only the lost voters may have stored them.";
 
     private static final String OTHER_MACHINES =
-            "In a cluster, first run 'flare metadata set-aside' on the other machines (docs/recovery.md).";
+            "In a cluster, first run 'flare metadata set-aside --confirm DISK...' on the other machines (docs/recovery.md).";
 
     @Spec
     private CommandSpec spec;

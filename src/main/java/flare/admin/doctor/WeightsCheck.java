@@ -50,6 +50,8 @@ public final class WeightsCheck implements Check {
         // The nodes of a grown store's first directory are about to be removed, and need no weights.
         List<NodeView> known = all.stream()
                 .filter(view -> !view.isInsideListedDisk(all))
+                // An unmounted disk reports the size of the file system that holds its mount point.
+                .filter(view -> !view.diskFailed())
                 .filter(view -> view.node().state() == NodeState.ACTIVE
                         && view.space().totalBytes() > 0
                         && view.node().weight() > 0)

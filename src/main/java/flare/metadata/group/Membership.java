@@ -156,7 +156,9 @@ public record Membership(Identity identity, Member own, List<RaftPeer> initialPe
             if (System.nanoTime() - nextLogNanos >= 0) {
                 nextLogNanos = System.nanoTime() + LOG_INTERVAL.toNanos();
                 LOG.warn(
-                        "Peer {} is waiting to join the cluster, which requires a running member in {}: {}",
+                        "Peer {} is waiting to join the cluster, which requires a running member in {}: {}."
+                                + " If all machines run and log this, check their addresses. If those are correct, all"
+                                + " machines have lost their metadata (docs/recovery.md).",
                         own.id(),
                         members.setting(),
                         String.join("; ", problems));

@@ -65,6 +65,16 @@ class WeightsCheckTest {
     }
 
     @Test
+    void ignoresTheSizeOfAFailedDisk() {
+        node(1, 1, "");
+        node(1, 1, "");
+        node(1, 70, "root");
+        NodeView gone = nodes.removeLast();
+        nodes.add(new NodeView(gone.node(), NodeView.Health.UNHEALTHY, true, DiskState.FAILED, "gone", gone.space()));
+        assertThat(look()).singleElement().extracting(Finding::severity).isEqualTo(Severity.OK);
+    }
+
+    @Test
     void countsSharedDiskOnce() {
         node(1, 1, "shared");
         node(1, 1, "shared");
