@@ -19,9 +19,9 @@ REGION = "us-east-1"
 
 
 def free_ports(count):
-    """The first of a run of free ports: data nodes of one process listen on consecutive ones."""
+    """The first of a run of free ports: data nodes of one process listen on consecutive ones. The Java tests use higher ports."""
     while True:
-        first = random.randrange(20000, 32000, 10)
+        first = random.randrange(10000, 20000, 10)
         try:
             for port in range(first, first + count):
                 with socket.socket() as s:
