@@ -16,6 +16,14 @@ import java.util.Optional;
  */
 public final class TransferAdmission {
 
+    /** The number of pieces of a body that may wait for their hash, or for the chunker afterward. */
+    public static final int HASH_QUEUE_PIECES = 8;
+
+    /** Assumes the largest piece that a socket or TLS produces. */
+    private static final long HASH_QUEUE_BYTES = HASH_QUEUE_PIECES * 320 * 1024L;
+
+    private static final int HASH_QUEUE_SHARE_DIVISOR = 16;
+
     /** A transfer is admitted only if this many of its size would fit, or if half of the budget stays free. */
     private static final int HEADROOM_FACTOR = 32;
 
@@ -39,11 +47,15 @@ public final class TransferAdmission {
 
     private final MemoryBudget heap;
     private final MemoryBudget downloads;
+    private final MemoryBudget hashQueues;
     private final CodingMemory coding;
 
     public TransferAdmission(MemoryBudget heap, ByteSize downloadLimit) {
         this.heap = heap;
         this.downloads = heap.child(downloadLimit);
+        // More queues than processors would not speed up any upload.
+        long usefulBytes = Runtime.getRuntime().availableProcessors() * HASH_QUEUE_BYTES;
+        this.hashQueues = heap.child(new ByteSize(Math.min(usefulBytes, heap.limit() / HASH_QUEUE_SHARE_DIVISOR)));
         this.coding = new CodingMemory(heap, heap.limit() / CONNECTION_SHARE_DIVISOR);
     }
 
@@ -51,6 +63,16 @@ public final class TransferAdmission {
     public Reservation admitUpload(Optional<Long> length) {
         long bytes = MIN_UPLOAD_BYTES + Math.min(MAX_UPLOAD_BYTES - MIN_UPLOAD_BYTES, length.orElse(Long.MAX_VALUE));
         return heap.tryReserve(bytes, admissionHeadroom(bytes)).orElseThrow(this::heapExhausted);
+    }
+
+    /**
+     * Reserves the additional memory with which an admitted upload can hash its body on another thread. Returns empty if the
+     * body is too short to gain from that, or if other transfers may need the memory.
+     */
+    public Optional<Reservation> tryReserveHashQueue(Optional<Long> length) {
+        return length.orElse(Long.MAX_VALUE) > MAX_UPLOAD_BYTES && heap.reserved() < heap.limit() / 4
+                ? hashQueues.tryReserve(HASH_QUEUE_BYTES, 0)
+                : Optional.empty();
     }
 
     /** Reserves memory for a download, plus {@code extraBytes} for additional buffers, or throws SLOW_DOWN. */

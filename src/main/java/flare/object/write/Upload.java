@@ -19,8 +19,11 @@ import flare.model.layout.Stripe;
 import flare.object.BodyChecks;
 import flare.object.common.ObjectEnvironment;
 import flare.object.common.ObjectMetrics;
+import flare.object.common.TransferAdmission;
 import flare.telemetry.CrashPoint;
+import flare.util.Futures;
 import flare.util.Hashes;
+import flare.util.memory.MemoryBudget.Reservation;
 import java.security.MessageDigest;
 import java.util.Base64;
 import java.util.List;
@@ -71,6 +74,7 @@ final class Upload {
     private final UploadEncryption encryption;
 
     private volatile @Nullable BlobId blob;
+    private volatile Optional<Reservation> hashQueue = Optional.empty();
     private volatile ByteString inline = ByteString.emptyByteString();
     /** True if the commit command was submitted and may have been applied. */
     private volatile boolean outcomeUnknown;
@@ -105,10 +109,13 @@ final class Upload {
     }
 
     /** Stores the body. No metadata refers to the data until {@link #commit}. */
-    CompletionStage<Stored> store(Body body) {
-        return body instanceof Body.Buffered buffered
-                ? storeBuffered(buffered.bytes())
-                : verifyOrAbandon(storeStreamed((Body.Streamed) body));
+    CompletionStage<Stored> store(Body body, TransferAdmission admission) {
+        if (body instanceof Body.Buffered buffered) {
+            return storeBuffered(buffered.bytes());
+        }
+        hashQueue = wantsMd5() ? admission.tryReserveHashQueue(spec.length()) : Optional.empty();
+        return verifyOrAbandon(Futures.attempt(() -> storeStreamed((Body.Streamed) body))
+                .whenComplete((_, _) -> hashQueue.ifPresent(Reservation::close)));
     }
 
     private CompletionStage<Stored> storeStreamed(Body.Streamed body) {
@@ -126,7 +133,12 @@ final class Upload {
 
     private Source<ByteString, CompletionStage<Digests.Summary>> read(Body.Streamed body) {
         Digests digests = new Digests(wantsMd5(), spec.length(), maxBytes());
-        return checks.attachTo(body.consume()).viaMat(digests, Keep.right());
+        var measuring = hashQueue.isPresent()
+                ? digests.queuedFlow(
+                        TransferAdmission.HASH_QUEUE_PIECES,
+                        environment.materializer().executionContext())
+                : digests.flow();
+        return checks.attachTo(body.consume()).viaMat(measuring, Keep.right());
     }
 
     private CompletionStage<Stored> collectAndStore(Source<ByteString, CompletionStage<Digests.Summary>> body) {

@@ -210,7 +210,7 @@ public final class WritePath {
                             codingPause,
                             new OutstandingBytes(copyBuffers),
                             admitted);
-                    return upload.store(Body.Streamed.ofCopy(storedBytes, environment.materializer()))
+                    return upload.store(Body.Streamed.ofCopy(storedBytes, environment.materializer()), admission)
                             .thenCompose(stored -> upload.commit(
                                     stored, written -> command.apply((Command.NewContent.Blob) written.content())));
                 })
@@ -332,7 +332,7 @@ public final class WritePath {
             UploadSpec spec, Body body, Function<Upload.Description, Command<T>> command) {
         Upload upload =
                 new Upload(environment, metrics, parityMemory, codingPause, new OutstandingBytes(copyBuffers), spec);
-        return upload.store(body)
+        return upload.store(body, admission)
                 .thenCompose(stored -> upload.commit(stored, command).whenComplete((info, failure) -> {
                     if (failure == null) {
                         metrics.uploaded(stored.body().length());

@@ -55,6 +55,30 @@ class TransferAdmissionTest {
     }
 
     @Test
+    void grantsHashQueuesOnlyToLargeBodiesWhileMemoryIsPlentiful() {
+        assertThat(admission.tryReserveHashQueue(SMALL)).isEmpty();
+        admission.tryReserveHashQueue(Optional.empty()).orElseThrow().close();
+        admission.tryReserveHashQueue(LARGE).orElseThrow().close();
+        assertThat(heap.reserved()).isZero();
+
+        heap.reserve(heap.limit() / 4);
+        assertThat(admission.tryReserveHashQueue(LARGE)).isEmpty();
+    }
+
+    @Test
+    void limitsHashQueuesByTheProcessorsAndTheHeap() {
+        int processors = Runtime.getRuntime().availableProcessors();
+        for (int upload = 0; upload < processors; upload++) {
+            admission.tryReserveHashQueue(LARGE);
+        }
+        assertThat(admission.tryReserveHashQueue(LARGE)).isEmpty();
+
+        ByteSize tiny = ByteSize.mebibytes(32);
+        assertThat(new TransferAdmission(new MemoryBudget(tiny), tiny).tryReserveHashQueue(LARGE))
+                .isEmpty();
+    }
+
+    @Test
     void anUploadOfUnknownLengthCountsAsALargeOne() {
         admission.admitUpload(Optional.empty());
         assertThat(heap.reserved()).isEqualTo(LARGE_UPLOAD_MEMORY);
