@@ -157,8 +157,8 @@ public record Membership(Identity identity, Member own, List<RaftPeer> initialPe
                 nextLogNanos = System.nanoTime() + LOG_INTERVAL.toNanos();
                 LOG.warn(
                         "Peer {} is waiting to join the cluster, which requires a running member in {}: {}."
-                                + " If all machines run and log this, check their addresses. If those are correct, all"
-                                + " machines have lost their metadata (docs/recovery.md).",
+                                + " If every machine logs this message, check the addresses and FLARE_ADVERTISE. If they"
+                                + " are correct, the machines may have lost their metadata (docs/troubleshooting.md).",
                         own.id(),
                         members.setting(),
                         String.join("; ", problems));
