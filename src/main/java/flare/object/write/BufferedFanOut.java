@@ -1,6 +1,5 @@
 package flare.object.write;
 
-import flare.chunk.RunningCrc;
 import flare.data.DataNode;
 import flare.data.DataNode.CopyReceipt;
 import flare.model.FlareException;
@@ -27,7 +26,6 @@ final class BufferedFanOut implements QuorumWrite.Sender {
     private final ObjectEnvironment environment;
     private final ChunkWritePlan plan;
     private final ByteString bytes;
-    private final RunningCrc crc = new RunningCrc();
     private final QuorumWrite write;
     private final long endedNanos;
     private final CompletableFuture<StoredCopies> result = new CompletableFuture<>();
@@ -46,7 +44,6 @@ final class BufferedFanOut implements QuorumWrite.Sender {
         this.bytes = bytes;
         this.write = new QuorumWrite(environment, metrics, plan, attempts, this);
         this.endedNanos = environment.nanos().getAsLong();
-        crc.update(bytes);
     }
 
     static CompletionStage<StoredCopies> store(
@@ -114,7 +111,7 @@ final class BufferedFanOut implements QuorumWrite.Sender {
 
     @Override
     public Optional<String> findMismatch(CopyReceipt receipt) {
-        return StoredCopies.findMismatch(crc, receipt);
+        return plan.findMismatch(receipt);
     }
 
     @Override
@@ -124,7 +121,7 @@ final class BufferedFanOut implements QuorumWrite.Sender {
 
     @Override
     public void onStored(List<NodeId> good, List<NodeId> failed) {
-        result.complete(new StoredCopies(bytes.size(), crc.value(), good, failed));
+        result.complete(new StoredCopies(good, failed));
     }
 
     @Override

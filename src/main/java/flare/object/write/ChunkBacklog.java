@@ -1,21 +1,18 @@
 package flare.object.write;
 
-import flare.chunk.RunningCrc;
-import flare.data.DataNode.CopyReceipt;
 import java.util.ArrayDeque;
-import java.util.Optional;
 import org.apache.pekko.util.ByteString;
 
-/** Retains a chunk's buffers until all copies have consumed them. Also computes the chunk's running checksum. */
+/** Retains a chunk's buffers until all copies have consumed them. */
 final class ChunkBacklog {
 
     private final ArrayDeque<ByteString> pieces = new ArrayDeque<>();
-    private final RunningCrc crc = new RunningCrc();
+    private long length;
     /** Index, within the chunk, of the oldest retained buffer. */
     private long first;
 
     void add(ByteString piece) {
-        crc.update(piece);
+        length += piece.size();
         pieces.addLast(piece);
     }
 
@@ -47,14 +44,6 @@ final class ChunkBacklog {
     }
 
     long length() {
-        return crc.length();
-    }
-
-    int crc32c() {
-        return crc.value();
-    }
-
-    Optional<String> findMismatch(CopyReceipt receipt) {
-        return StoredCopies.findMismatch(crc, receipt);
+        return length;
     }
 }

@@ -33,7 +33,7 @@ import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Streams one chunk to all its nodes in a single pass. Each buffer is checksummed once, passed to every copy, and
+ * Streams one chunk to all its nodes in a single pass. Each buffer is passed to every copy, and
  * retained until the slowest running copy has consumed it. {@link QuorumWrite} handles failed and slow copies.
  *
  * <pre>
@@ -253,7 +253,7 @@ final class ChunkFanOut
         @Override
         public Optional<String> findMismatch(CopyReceipt receipt) {
             return hasLastByte()
-                    ? backlog.findMismatch(receipt)
+                    ? plan.findMismatch(receipt)
                     : Optional.of("the node responded before the chunk was complete");
         }
 
@@ -269,7 +269,7 @@ final class ChunkFanOut
 
         @Override
         public void onStored(List<NodeId> good, List<NodeId> failed) {
-            result.complete(new StoredCopies(backlog.length(), backlog.crc32c(), good, failed));
+            result.complete(new StoredCopies(good, failed));
             completeStage();
         }
 

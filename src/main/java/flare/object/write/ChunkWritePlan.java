@@ -1,5 +1,7 @@
 package flare.object.write;
 
+import flare.chunk.RunningCrc;
+import flare.data.DataNode.CopyReceipt;
 import flare.model.ChunkId;
 import flare.model.NodeId;
 import flare.placement.ExcludedNodes;
@@ -18,19 +20,31 @@ import java.util.concurrent.CompletionStage;
  * @param nodes one node for each copy
  * @param avoid nodes that failed to store an earlier chunk of this upload
  * @param length the chunk's length in bytes, or -1 if it is unknown
+ * @param crc the chunk's checksum and length. The writer adds each piece to it before that piece is sent.
  * @param stripe the write of the chunk's stripe if the chunk is a shard, which has a single copy
  */
 record ChunkWritePlan(
-        ChunkId chunk, List<NodeId> nodes, Set<NodeId> avoid, int quorum, long length, Optional<StripeWrite> stripe) {
+        ChunkId chunk,
+        List<NodeId> nodes,
+        Set<NodeId> avoid,
+        int quorum,
+        long length,
+        RunningCrc crc,
+        Optional<StripeWrite> stripe) {
 
     ChunkWritePlan {
         nodes = List.copyOf(nodes);
         avoid = Set.copyOf(avoid);
     }
 
-    /** Creates the plan for a replicated chunk. */
-    ChunkWritePlan(ChunkId chunk, List<NodeId> nodes, Set<NodeId> avoid, int quorum, long length) {
-        this(chunk, nodes, avoid, quorum, length, Optional.empty());
+    /** Describes how a receipt differs from the chunk, whose last byte must have been sent. */
+    Optional<String> findMismatch(CopyReceipt receipt) {
+        if (receipt.length() == crc.length() && receipt.crc32c() == crc.value()) {
+            return Optional.empty();
+        }
+        return Optional.of(String.format(
+                "sent %d bytes with CRC32C %08x, but the node stored %d bytes with CRC32C %08x",
+                crc.length(), crc.value(), receipt.length(), receipt.crc32c()));
     }
 
     /**

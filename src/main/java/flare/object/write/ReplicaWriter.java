@@ -1,6 +1,7 @@
 package flare.object.write;
 
 import flare.chunk.Chunk;
+import flare.chunk.RunningCrc;
 import flare.data.DataNodes;
 import flare.model.ChunkId;
 import flare.model.Fault;
@@ -11,6 +12,7 @@ import flare.object.Quorum;
 import flare.object.common.ObjectEnvironment;
 import flare.placement.ExcludedNodes;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -45,25 +47,33 @@ final class ReplicaWriter {
                 upload.storedLength(chunk, chunkBytes),
                 plan -> upload.encryption()
                         .apply(chunk, chunkBytes)
+                        .map(piece -> checksummed(plan, piece))
                         .runWith(upload.fanOut(plan), environment.materializer()));
     }
 
     /** Makes the stored bytes of a small body durable as the blob's only chunk. */
     CompletionStage<ChunkRecord> writeWhole(ByteString bytes) {
-        return store(0, bytes.size(), plan -> upload.storeBuffered(plan, bytes));
+        return store(0, bytes.size(), plan -> upload.storeBuffered(plan, checksummed(plan, bytes)));
+    }
+
+    private static ByteString checksummed(ChunkWritePlan plan, ByteString piece) {
+        plan.crc().update(piece);
+        return piece;
     }
 
     private CompletionStage<ChunkRecord> store(
             int ordinal, long length, Function<ChunkWritePlan, CompletionStage<StoredCopies>> send) {
         ChunkId id = new ChunkId(upload.blob().get(), ordinal);
         long startNanos = upload.nanos();
+        RunningCrc crc = new RunningCrc();
         CompletionStage<StoredCopies> stored = place(id)
-                .thenCompose(nodes -> send.apply(new ChunkWritePlan(id, nodes, avoided.current(), quorum, length)));
+                .thenCompose(nodes -> send.apply(
+                        new ChunkWritePlan(id, nodes, avoided.current(), quorum, length, crc, Optional.empty())));
         upload.attempts().addChunk(stored);
         return stored.thenApply(written -> {
             avoided.add(written.failed());
             upload.metrics().chunkWritten(upload.nanos() - startNanos);
-            return new ChunkRecord(id, written.length(), written.crc32c(), written.nodes());
+            return new ChunkRecord(id, crc.length(), crc.value(), written.nodes());
         });
     }
 

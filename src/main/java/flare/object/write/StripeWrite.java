@@ -203,7 +203,7 @@ final class StripeWrite {
 
     private ChunkWritePlan plan(ShardContent shard, long length) {
         return new ChunkWritePlan(
-                id(shard), List.of(nodes.get(shard.position())), Set.of(), 1, length, Optional.of(this));
+                id(shard), List.of(nodes.get(shard.position())), Set.of(), 1, length, shard.crc(), Optional.of(this));
     }
 
     private void awaitReceipt(
