@@ -15,7 +15,9 @@ import org.apache.pekko.util.ByteString;
  * Measures one body while it streams by: its length, which {@link LengthCheck} verifies, and optionally its MD5.
  *
  * <p>MD5 is the slowest step of an upload, and cannot be split. With a queue, it runs on another thread while the stream
- * reads later pieces and stores earlier ones. A piece is passed on only after it is hashed, because its array may then be reused.
+ * reads later pieces and stores earlier ones. A piece is hashed before it is passed on, because later stages may reuse its array.
+ *
+ * <p>An instance measures one body, so run only one of its flows, once.
  */
 public final class Digests {
 
@@ -35,12 +37,12 @@ public final class Digests {
     /** The length of a body and, if requested, its 16-byte MD5. */
     public record Summary(long length, Optional<byte[]> md5) {}
 
-    /** Returns a flow that hashes on the stream's thread. It may be run only once. */
+    /** Returns a flow that hashes on the stream's thread. */
     public Flow<ByteString, ByteString, CompletionStage<Summary>> flow() {
         return summarize(Flow.of(ByteString.class).map(this::hash));
     }
 
-    /** Returns a flow that queues up to {@code pieces} elements, and hashes them on the executor. It may be run only once. */
+    /** Returns a flow that queues up to {@code pieces} elements, and hashes them on the executor. */
     public Flow<ByteString, ByteString, CompletionStage<Summary>> queuedFlow(int pieces, Executor executor) {
         return summarize(Flow.of(ByteString.class).mapAsync(pieces, piece -> {
             hashed = hashed.isDone() && piece.size() < MIN_HANDOFF_BYTES

@@ -22,7 +22,7 @@ public final class TransferAdmission {
     /** Assumes the largest piece that a socket or TLS produces. */
     private static final long HASH_QUEUE_BYTES = HASH_QUEUE_PIECES * 320 * 1024L;
 
-    private static final int HASH_QUEUE_SHARE_DIVISOR = 16;
+    private static final int HASH_QUEUE_SHARE_DIVISOR = 32;
 
     /** A transfer is admitted only if this many of its size would fit, or if half of the budget stays free. */
     private static final int HEADROOM_FACTOR = 32;
@@ -53,9 +53,7 @@ public final class TransferAdmission {
     public TransferAdmission(MemoryBudget heap, ByteSize downloadLimit) {
         this.heap = heap;
         this.downloads = heap.child(downloadLimit);
-        // More queues than processors would not speed up any upload.
-        long usefulBytes = Runtime.getRuntime().availableProcessors() * HASH_QUEUE_BYTES;
-        this.hashQueues = heap.child(new ByteSize(Math.min(usefulBytes, heap.limit() / HASH_QUEUE_SHARE_DIVISOR)));
+        this.hashQueues = heap.child(new ByteSize(heap.limit() / HASH_QUEUE_SHARE_DIVISOR));
         this.coding = new CodingMemory(heap, heap.limit() / CONNECTION_SHARE_DIVISOR);
     }
 

@@ -66,16 +66,11 @@ class TransferAdmissionTest {
     }
 
     @Test
-    void limitsHashQueuesByTheProcessorsAndTheHeap() {
-        int processors = Runtime.getRuntime().availableProcessors();
-        for (int upload = 0; upload < processors; upload++) {
-            admission.tryReserveHashQueue(LARGE);
+    void defaultHeapHasSevenHashQueues() {
+        for (int upload = 0; upload < 7; upload++) {
+            assertThat(admission.tryReserveHashQueue(LARGE)).isPresent();
         }
         assertThat(admission.tryReserveHashQueue(LARGE)).isEmpty();
-
-        ByteSize tiny = ByteSize.mebibytes(32);
-        assertThat(new TransferAdmission(new MemoryBudget(tiny), tiny).tryReserveHashQueue(LARGE))
-                .isEmpty();
     }
 
     @Test
