@@ -352,6 +352,38 @@
               </target>
             </configuration>
           </execution>
+          <execution>
+            <!-- Copies Bouncy Castle without its signatures. The JVM would verify them at each start, and keeps the
+                 classes of signed jars out of its class data archives. -->
+            <id>unsigned-libraries</id>
+            <phase>prepare-package</phase>
+            <goals>
+              <goal>run</goal>
+            </goals>
+            <configuration>
+              <target>
+                <macrodef name="unsigned">
+                  <attribute name="artifact"/>
+                  <attribute name="copy" default="${project.build.directory}/lib/@{artifact}-${bouncycastle.version}.jar"/>
+                  <sequential>
+                    <!-- A running server may still read the old file. The date is local, so no time zone changes the jar. -->
+                    <delete file="@{copy}"/>
+                    <jar destfile="@{copy}" modificationtime="01/01/2026 12:00 AM">
+                      <zipfileset src="${org.bouncycastle:@{artifact}:jar}" excludes="META-INF/*.SF,META-INF/*.DSA,META-INF/*.RSA"/>
+                      <manifest>
+                        <attribute name="Multi-Release" value="true"/>
+                      </manifest>
+                    </jar>
+                    <!-- A new modification time would invalidate the class data archives. -->
+                    <touch file="@{copy}" datetime="01/01/2026 12:00 AM"/>
+                  </sequential>
+                </macrodef>
+                <unsigned artifact="bcpkix-jdk18on"/>
+                <unsigned artifact="bcprov-jdk18on"/>
+                <unsigned artifact="bcutil-jdk18on"/>
+              </target>
+            </configuration>
+          </execution>
         </executions>
       </plugin>
       <plugin>
@@ -455,6 +487,7 @@
             </goals>
             <configuration>
               <includeScope>runtime</includeScope>
+              <excludeGroupIds>org.bouncycastle</excludeGroupIds>
               <outputDirectory>${project.build.directory}/lib</outputDirectory>
             </configuration>
           </execution>
