@@ -366,7 +366,8 @@
                   <attribute name="artifact"/>
                   <attribute name="copy" default="${project.build.directory}/lib/@{artifact}-${bouncycastle.version}.jar"/>
                   <sequential>
-                    <!-- A running server may still read the old file. The date is local, so no time zone changes the jar. -->
+                    <!-- Delete the jar instead of overwriting it, because a running server may still read it.
+                         The date is in local time, as in the zip format, so the jar is the same in every time zone. -->
                     <delete file="@{copy}"/>
                     <jar destfile="@{copy}" modificationtime="01/01/2026 12:00 AM">
                       <zipfileset src="${org.bouncycastle:@{artifact}:jar}" excludes="META-INF/*.SF,META-INF/*.DSA,META-INF/*.RSA"/>

@@ -21,7 +21,7 @@ import org.apache.pekko.util.ByteString;
  */
 public final class Digests {
 
-    /** Hashing a smaller piece takes about as long as handing it to another thread. */
+    /** Smaller pieces are hashed inline if the queue is empty, to avoid a thread handoff for little work. */
     private static final int MIN_HANDOFF_BYTES = 16 * 1024;
 
     private final LengthCheck length;

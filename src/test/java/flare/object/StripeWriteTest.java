@@ -151,8 +151,8 @@ class StripeWriteTest {
 
         await().during(Duration.ofMillis(100))
                 .until(() -> flare.nodes.stream().allMatch(node -> node.putsStarted.get() == 2));
-        // The upload itself reserves 1 MiB and its hash queue 2.5 MiB. Each of the two stripes has two parity shards of
-        // 1 MiB.
+        // The upload reserves 1 MiB, and its hash queue 2.5 MiB.
+        // Each of the two stripes has two parity shards of 1 MiB.
         assertThat(heap.reserved()).isEqualTo(7 * MIB + MIB / 2);
         durable.complete(null);
         await(upload);

@@ -129,7 +129,8 @@ final class CatchUpAppender extends GrpcLogAppender {
                 && awaitedCommit.compareAndSet(awaited, RaftLog.INVALID_LOG_INDEX)) {
             triggerHeartbeat();
         }
-        // Ratis also returns true while it has no stream to the follower. With nothing to send, its thread then spins.
+        // The superclass also returns true whenever the gRPC stream is closed. It reopens the stream only to send a
+        // request, so the appender would busy-wait until the next heartbeat.
         return hasAppendEntries() || getHeartbeatWaitTimeMs() <= 0;
     }
 

@@ -16,10 +16,10 @@ import java.util.Optional;
  */
 public final class TransferAdmission {
 
-    /** The number of pieces of a body that may wait for their hash, or for the chunker afterward. */
+    /** The capacity of an upload's hash queue. It includes hashed pieces that the chunker has not consumed yet. */
     public static final int HASH_QUEUE_PIECES = 8;
 
-    /** Assumes the largest piece that a socket or TLS produces. */
+    /** The memory of a full hash queue, if every piece has the maximum size of a socket or TLS read. */
     private static final long HASH_QUEUE_BYTES = HASH_QUEUE_PIECES * 320 * 1024L;
 
     private static final int HASH_QUEUE_SHARE_DIVISOR = 32;
@@ -64,8 +64,8 @@ public final class TransferAdmission {
     }
 
     /**
-     * Reserves the additional memory with which an admitted upload can hash its body on another thread. Returns empty if the
-     * body is too short to gain from that, or if other transfers may need the memory.
+     * Reserves memory for a hash queue, which lets an admitted upload compute its MD5 on another thread. Returns empty if
+     * the body is too short to benefit, or if memory is scarce.
      */
     public Optional<Reservation> tryReserveHashQueue(Optional<Long> length) {
         return length.orElse(Long.MAX_VALUE) > MAX_UPLOAD_BYTES && heap.reserved() < heap.limit() / 4

@@ -37,7 +37,7 @@ record ChunkWritePlan(
         avoid = Set.copyOf(avoid);
     }
 
-    /** Describes how a receipt differs from the chunk, whose last byte must have been sent. */
+    /** Describes a wrong length or checksum in a receipt. Call this only after the last byte has been sent. */
     Optional<String> findMismatch(CopyReceipt receipt) {
         if (receipt.length() == crc.length() && receipt.crc32c() == crc.value()) {
             return Optional.empty();
