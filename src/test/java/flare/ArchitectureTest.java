@@ -83,7 +83,7 @@ class ArchitectureTest {
             .that()
             .resideOutsideOfPackage("flare.telemetry..")
             .and()
-            .doNotHaveSimpleName("ServerCommand")
+            .doNotHaveSimpleName("ServerSetup")
             .should()
             .dependOnClassesThat(resideInAPackage("ch.qos.logback..").or(simpleName("Logging")));
 

@@ -1,5 +1,6 @@
 package flare.admin;
 
+import flare.admin.backup.BackupAdministration;
 import flare.admin.identity.IdentityAdministration;
 import flare.admin.replication.ReplicationAdministration;
 import flare.background.repair.ReadabilityCheck;
@@ -21,6 +22,7 @@ public record ApiProcess(
         UserImports userImports,
         KeyAdministration keys,
         Supplier<ReplicationAdministration> replication,
+        Supplier<BackupAdministration> backups,
         ReadabilityCheck readability,
         boolean encryptsAll) {
 

@@ -1,5 +1,6 @@
 package flare.cli;
 
+import flare.cli.backup.BackupCommand;
 import flare.cli.common.CommandFailedException;
 import flare.cli.common.ExitCode;
 import flare.cli.encryption.EncryptionCommand;
@@ -52,6 +53,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
             "  flare uploads list                   List incomplete multipart uploads",
             "  flare doctor                         Diagnose problems",
             "  flare fsck                           Check the metadata for consistency",
+            "  flare backup run /mnt/nas/flare      Back up the whole store",
             "  flare metadata export FILE           Back up the metadata while online",
             "  flare object locate KEY --verify     Find and verify an object's copies",
             "  flare user add anna                  Create a user with credentials",
@@ -155,6 +157,7 @@ public final class FlareCommand implements Runnable {
                 ObjectCommand.class,
                 DoctorCommand.class,
                 FsckCommand.class,
+                BackupCommand.class,
                 MetadataCommand.class,
                 SpaceCommand.class,
                 UserCommand.class,

@@ -20,8 +20,9 @@ import java.util.regex.Pattern;
 public final class StrayVariables {
 
     /** The variables of the other commands and of scripts, and those that Kubernetes and Docker define for a service. */
-    private static final Pattern FOREIGN = Pattern.compile("FLARE_(ADMIN|SOURCE_\\w+|BIN|ENV_\\w+"
-            + "|(\\w+_)?(SERVICE_HOST|SERVICE_PORT\\w*|PORT_\\d+_(TCP|UDP|SCTP)\\w*))");
+    private static final Pattern FOREIGN =
+            Pattern.compile("FLARE_(ADMIN|BACKUP_(ACCESS_KEY|SECRET_KEY|KEY_FILE)|SOURCE_\\w+|BIN|ENV_\\w+"
+                    + "|(\\w+_)?(SERVICE_HOST|SERVICE_PORT\\w*|PORT_\\d+_(TCP|UDP|SCTP)\\w*))");
 
     private static final Pattern LINK = Pattern.compile("(tcp|udp|sctp)://.+:\\d+");
     private static final Pattern SETTINGS_FILE =

@@ -711,8 +711,11 @@ public sealed interface Command<R> {
      * successor, so that all versions that share it can switch without another rewrite. Fails with CONFLICT if the blob
      * is unreferenced or already has a successor, or if recoding was canceled. Fails with INVALID_ARGUMENT if the sizes
      * differ or the successor lacks a copy or a shard, and with UNAVAILABLE like {@link PutObject}.
+     *
+     * @param fromBackup true if the bytes come from a backup, in which case a canceled recode does not matter
      */
-    record AddSuccessor(BlobId blob, NewContent.Blob successor, long term) implements Command<Done> {}
+    record AddSuccessor(BlobId blob, NewContent.Blob successor, long term, boolean fromBackup)
+            implements Command<Done> {}
 
     /**
      * Points a version's slices of the listed blobs at the latest successors of these blobs. Nothing else about the

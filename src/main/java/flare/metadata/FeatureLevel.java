@@ -97,6 +97,9 @@ public final class FeatureLevel {
     /** The level that the condition key {@code flare:AllowedByUserPolicy} requires. */
     public static final int USER_POLICY_KEY = 13;
 
+    /** Whole-store backups, and the origin of a rewritten blob. */
+    public static final int STORE_BACKUPS = 13;
+
     /** The remedy for a level that is too low. It names the highest level, so that one command enables every feature. */
     public static final String HOW_TO_RAISE =
             "The level rises automatically some time after all API processes run this version. "

@@ -1,6 +1,7 @@
 package flare.metadata;
 
 import flare.metadata.backup.BackupSource;
+import flare.metadata.backup.StoreSnapshot;
 import flare.model.BucketId;
 import flare.model.ChunkId;
 import java.time.Duration;
@@ -78,6 +79,11 @@ public abstract class ForwardingMetadata implements Metadata {
     @Override
     public CompletionStage<List<Referent>> referents(Set<ChunkId> chunks, int limit) {
         return target.get().referents(chunks, limit);
+    }
+
+    @Override
+    public CompletionStage<StoreSnapshot> snapshot() {
+        return target.get().snapshot();
     }
 
     @Override

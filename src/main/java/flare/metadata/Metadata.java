@@ -1,6 +1,7 @@
 package flare.metadata;
 
 import flare.metadata.backup.BackupSource;
+import flare.metadata.backup.StoreSnapshot;
 import flare.model.BucketId;
 import flare.model.Cause;
 import flare.model.ChunkId;
@@ -127,6 +128,14 @@ public interface Metadata {
      * read.
      */
     default CompletionStage<BackupSource> export() {
+        throw new UnsupportedOperationException("This implementation has no stored rows");
+    }
+
+    /**
+     * Opens a snapshot that includes everything committed before the call. The caller must close it. Fails with
+     * UNAVAILABLE if the leader cannot be confirmed in time, or INTERNAL if the snapshot cannot be written.
+     */
+    default CompletionStage<StoreSnapshot> snapshot() {
         throw new UnsupportedOperationException("This implementation has no stored rows");
     }
 

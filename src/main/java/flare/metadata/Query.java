@@ -383,9 +383,16 @@ public sealed interface Query<R> {
      * @param references the reference count of {@code blob}
      * @param latest the last blob in the chain of successors, or {@code blob} itself if it has no successor
      * @param coding the scheme of {@code latest}, or empty if it is replicated
+     * @param origin the first blob that had the bytes of {@code blob}
      */
     record ScannedSlice(
-            SlicePosition position, BlobId blob, long size, long references, BlobId latest, Optional<Coding> coding) {}
+            SlicePosition position,
+            BlobId blob,
+            long size,
+            long references,
+            BlobId latest,
+            Optional<Coding> coding,
+            BlobId origin) {}
 
     record SlicePage(List<ScannedSlice> slices, Optional<SlicePosition> next) {}
 

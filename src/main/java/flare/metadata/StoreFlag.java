@@ -22,6 +22,12 @@ public enum StoreFlag {
     MINIO_STORE("minio-store"),
     /** Set from a restore until a store with {@code flare.disks} has its voters again. */
     RESTORED_STORE("restored-store"),
+    /** Set while the restore of a whole store has not fetched all object data. The S3 ports stay closed until then. */
+    FETCHING_DATA("fetching-data"),
+
+    /** Set from the restore of a whole store until an operator confirms that it is the real store, not a rehearsal. */
+    REHEARSAL("rehearsal"),
+
     /** Set from the restore of metadata below {@link FeatureLevel#REVOCATIONS} until the upgrade is recorded. */
     RESTORED_UPGRADE("restored-upgrade"),
     /** Set if the store has run with root credentials. */
@@ -33,6 +39,10 @@ public enum StoreFlag {
 
     StoreFlag(String worker) {
         this.worker = worker;
+    }
+
+    public String worker() {
+        return worker;
     }
 
     public Command.ControlWorker set() {

@@ -61,6 +61,18 @@ public record WorkerCursor(String position, Map<String, Long> numbers) {
     /** The name of the cursor that lists the nodes in {@link #REPLACED_DISKS} that an operator has marked LOST. */
     public static final String REPLACED_LOST = "replaced-lost";
 
+    /** The name of the worker that backs up the whole store. Its cursor has the results. */
+    public static final String BACKUP = "backup";
+
+    /** The name of the cursor that describes the last backup that an operator has started. */
+    public static final String BACKUP_REQUEST = "backup-request";
+
+    /** The name of the cursor that names the last backup that an operator has canceled. */
+    public static final String BACKUP_CANCEL = "backup-cancel";
+
+    /** The name of the cursor that describes the scheduled backups of the whole store. */
+    public static final String BACKUP_SCHEDULE = "backup-schedule";
+
     /** Explains to operators why a restore or a recovery paused the reclaim worker. The text is appended to other messages. */
     public static final String RESTORED =
             "nothing is deleted from disks because the metadata was restored or recovered. Verify that "

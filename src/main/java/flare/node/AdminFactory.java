@@ -10,6 +10,7 @@ import flare.admin.Locations;
 import flare.admin.MetadataReader;
 import flare.admin.ServingCheck;
 import flare.admin.SettingsAdministration;
+import flare.admin.backup.BackupAdministration;
 import flare.admin.identity.IdentityAdministration;
 import flare.admin.json.NodeHealth;
 import flare.admin.replication.ReplicationAdministration;
@@ -43,7 +44,8 @@ final class AdminFactory {
             Declarations declarations,
             KeyAdministration keys,
             ObjectLocator locator,
-            Supplier<ReplicationAdministration> replication) {}
+            Supplier<ReplicationAdministration> replication,
+            Supplier<BackupAdministration> backups) {}
 
     private final ActorSystem<?> system;
     private final Settings settings;
@@ -104,6 +106,7 @@ final class AdminFactory {
                         system.dispatchers().lookup(DispatcherSelector.blocking())),
                 parts.keys(),
                 parts.replication(),
+                parts.backups(),
                 RepairFactory.readability(system, settings, opened, parts.nodes()),
                 settings.encryption().automatic());
     }

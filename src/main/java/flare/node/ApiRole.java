@@ -27,6 +27,7 @@ import flare.metadata.FeatureLevel;
 import flare.metadata.Metadata;
 import flare.metadata.Query;
 import flare.metadata.StartupWrites;
+import flare.metadata.StoreFlag;
 import flare.node.disks.ManagedDisks;
 import flare.node.process.Await;
 import flare.node.process.ShutdownStack;
@@ -136,8 +137,10 @@ final class ApiRole {
         InitialDisks initialDisks = new InitialDisks(settings, nodes.map(), local::listedDisks);
         ProtectionFactory protection = new ProtectionFactory(settings, opened, nodes);
         protection.addWorker(repairFactory, initialDisks);
+        StoreBackups storeBackups = new StoreBackups(system, settings, opened, nodes, objects);
         Repair repair = repairFactory
-                .withLeaderWorker(replication::createWorker)
+                .withLeaderWorker(repairFactory.deferred(StoreFlag.REHEARSAL, replication::createWorker))
+                .withLeaderWorker(storeBackups::createWorker)
                 .start(local, clients, nodes, objects.rewriter(), audit);
         nodes.onPoll(local::enablePacks);
         nodes.refresh();
@@ -189,7 +192,8 @@ final class ApiRole {
                         declarations,
                         new KeyAdministration(objects.keys(), secret.secret()),
                         objects.locator(),
-                        replication::administration));
+                        replication::administration,
+                        storeBackups::administration));
         coding.start(system, admin.settings(), shutdown);
         protection.drainFormerNodes(local.former(), system, shutdown);
         Runnable refreshNodes = () -> {
@@ -218,6 +222,9 @@ final class ApiRole {
         shutdown.runInterruptibly(() -> {
             newStore.awaitComplete(wait -> adminPort.serveDuring(wait, admin, doctor));
             protection.awaitRedundancy(repair);
+            if (opened.initial().fetchesData()) {
+                adminPort.serveDuring(() -> storeBackups.awaitData(launch), admin, doctor);
+            }
             return true;
         });
         declared.awaitWritable(admin.status(), refreshNodes);

@@ -26,6 +26,13 @@ final class ClusterOptions {
                     + " entry of --peers that matches this machine).")
     private @Nullable String advertise;
 
+    ClusterOptions() {}
+
+    ClusterOptions(List<String> peers, @Nullable String advertise) {
+        this.peers = peers;
+        this.advertise = advertise;
+    }
+
     /**
      * Adds the settings that these options stand for.
      *

@@ -7,10 +7,12 @@ import flare.background.housekeeping.TrimWorker;
 import flare.background.repair.ReadabilityCheck;
 import flare.background.repair.Repair;
 import flare.background.worker.BlockingMetadata;
+import flare.background.worker.DeferredWorker;
 import flare.background.worker.Worker;
 import flare.config.Settings;
 import flare.data.DataNode;
 import flare.data.wire.DataNodeClients;
+import flare.metadata.StoreFlag;
 import flare.node.process.Await;
 import flare.node.process.Hosts;
 import flare.node.process.ShutdownStack;
@@ -63,6 +65,13 @@ final class RepairFactory {
         return this;
     }
 
+    /** Holds the workers back while the restore of a whole store keeps the flag set. */
+    LongFunction<Worker> deferred(StoreFlag flag, LongFunction<Worker> forTerm) {
+        BlockingMetadata metadata =
+                new BlockingMetadata(opened.metadata(), settings.repair().callTimeout());
+        return term -> new DeferredWorker(forTerm.apply(term), flag, metadata);
+    }
+
     Repair start(DataRole local, DataNodeClients clients, KnownNodes nodes, BlobRewriter rewriter, AuditLog audit) {
         List<URI> ownNodes = Hosts.isAny(settings.node().bind())
                         || settings.node().advertise().isPresent()
@@ -88,7 +97,7 @@ final class RepairFactory {
                         settings.repair(), settings.session(), settings.scrub(), settings.lifecycle()),
                 metrics.registry());
         addHousekeepingWorkers(nodes);
-        otherWorkers.add(createDeliveryWorkers());
+        otherWorkers.add(deferred(StoreFlag.REHEARSAL, createDeliveryWorkers()));
         shutdown.add("recoding", rewriter::stop);
         var coordinator = opened.baseline()
                 .whenReached()
@@ -131,7 +140,9 @@ final class RepairFactory {
         otherWorkers.add(term -> new TrimWorker(metadata, settings.changes(), logMetrics, Instant::now, term));
         otherWorkers.add(term -> new HistoryTrimWorker(metadata, System::nanoTime));
         ReadabilityCheck readability = readability(system, settings, opened, nodes);
-        otherWorkers.add(term -> new HistoryJobWorker(metadata, readability, System::nanoTime));
+        // A job would skip the objects whose data has not been fetched yet.
+        otherWorkers.add(deferred(
+                StoreFlag.FETCHING_DATA, term -> new HistoryJobWorker(metadata, readability, System::nanoTime)));
     }
 
     static ReadabilityCheck readability(

@@ -3,23 +3,23 @@ package flare.node;
 import com.typesafe.config.ConfigUtil;
 import flare.StartFailedException;
 import flare.admin.declare.DeclaredTarget;
+import flare.cli.backup.StoreRestorer;
+import flare.cli.common.CommandFailedException;
 import flare.cli.common.ExitCode;
 import flare.config.DiskList;
 import flare.config.InvalidSettingException;
 import flare.config.Settings;
-import flare.config.SettingsFile;
-import flare.config.StrayVariables;
-import flare.config.minio.MinioEnvironment;
 import flare.config.minio.MinioOptions;
-import flare.node.process.DnsCache;
 import flare.node.process.ShutdownStack;
-import flare.telemetry.Logging;
+import flare.sync.backup.Meter;
+import flare.sync.backup.files.Manifest;
 import flare.util.memory.MemoryTrimmer;
 import flare.util.rocksdb.ExitGuard;
+import java.io.IOException;
 import java.io.PrintWriter;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import org.slf4j.Logger;
@@ -47,7 +47,7 @@ import picocli.CommandLine.Spec;
             "",
             "Every setting is described in docs/settings.md."
         })
-public final class ServerCommand implements Callable<Integer> {
+public final class ServerCommand implements Callable<Integer>, StoreRestorer {
 
     private static final Duration EXIT_WAIT = Duration.ofSeconds(5);
 
@@ -108,21 +108,11 @@ public final class ServerCommand implements Callable<Integer> {
         PrintWriter err = spec.commandLine().getErr();
         try {
             long begin = System.nanoTime();
-            DnsCache.shorten();
-            List<String> warnings = new ArrayList<>(SettingsFile.check());
-            String overrides = cluster.addTo(overrides(directories), directories);
-            MinioMode minio = MinioMode.resolve(
-                    MinioEnvironment.actual(),
-                    minioOptions,
-                    directories,
-                    listed -> cluster.addTo(overrides(listed), listed));
-            Settings settings = minio.settings();
-            warnings.addAll(StrayVariables.check(settings));
+            ServerSetup setup = ServerSetup.resolve(directories, cluster, minioOptions);
+            MinioMode minio = setup.minio();
+            Settings settings = setup.settings();
             Launch launch = launch(settings, minio.targets());
-            rejectConflictWithDisks(directories, settings);
-            Logging.configure(settings.log(), !settings.node().disks().isEmpty());
-            warnings.forEach(log()::warn);
-            minio.beforeStart();
+            setup.begin();
             minio.publishAdminPort();
             ShutdownStack shutdown = new ShutdownStack();
             CountDownLatch stopped = new CountDownLatch(1);
@@ -136,7 +126,7 @@ public final class ServerCommand implements Callable<Integer> {
                         shutdown,
                         ServerCommand::halt,
                         metrics -> WarmUp.begin(settings, metrics, shutdown));
-                RequiredFiles.addSettingsFile(node.requiredFiles(), settings, overrides + minio.overrides());
+                RequiredFiles.addSettingsFile(node.requiredFiles(), settings, setup.overrides());
                 minio.afterStart(node.listedDisks());
                 Banner.print(out, settings, node, Duration.ofNanos(System.nanoTime() - begin));
                 shutdown.add("memory trimmer", MemoryTrimmer.start());
@@ -162,12 +152,25 @@ public final class ServerCommand implements Callable<Integer> {
         }
     }
 
+    @Override
+    public Manifest restore(Request request, Meter meter, PrintWriter out) throws IOException {
+        try {
+            ClusterOptions members = new ClusterOptions(request.peers(), request.advertise());
+            ServerSetup setup = ServerSetup.resolve(request.directories(), members, minioOptions);
+            return new StoreRestore(request, setup, meter, out).run(ServerCommand::halt);
+        } catch (InvalidSettingException e) {
+            throw new CommandFailedException(ExitCode.MISCONFIGURED, String.valueOf(e.getMessage()));
+        } catch (StartFailedException e) {
+            throw new CommandFailedException(e.getMessage() + "\nCorrect this, and run the restore again.");
+        }
+    }
+
     private Launch launch(Settings settings, List<DeclaredTarget> targets) {
         if (removeCredentials && settings.s3().hasCredentials()) {
             throw new InvalidSettingException(
                     "--remove-credentials is not allowed while root credentials are set. Unset them first.");
         }
-        return new Launch(true, removeCredentials, targets);
+        return new Launch(true, removeCredentials, targets, Optional.empty());
     }
 
     /** Halts the JVM without a graceful stop, because its state cannot be trusted. A restart recovers from the Raft log. */

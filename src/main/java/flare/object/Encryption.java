@@ -2,7 +2,7 @@ package flare.object;
 
 import flare.model.encryption.KmsKey;
 import flare.model.encryption.WrappedKey;
-import flare.object.crypto.CipherWarmUp;
+import flare.util.CipherWarmUp;
 import java.util.Optional;
 
 /** The requested encryption: SSE-C with the client's key, SSE-KMS with a named key, or SSE-S3 if both are empty. */

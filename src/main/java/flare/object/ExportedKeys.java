@@ -1,8 +1,13 @@
 package flare.object;
 
 import flare.object.crypto.KeyExport;
+import flare.object.crypto.KeyFile;
+import flare.object.crypto.SecretKey256;
+import java.io.IOException;
 import java.nio.file.Path;
+import java.security.SecureRandom;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * The file keys that were found in a server's directories.
@@ -24,6 +29,14 @@ public record ExportedKeys(
         KeyExport found = KeyExport.of(directories);
         return new ExportedKeys(
                 found.keyFile(), found.fingerprints(), found.incomplete(), found.missingFiles(), found.problems());
+    }
+
+    /** Adds keys to a key file, which it creates if necessary. The last key then encrypts new master keys. */
+    public static void addTo(Path file, List<byte[]> keys) throws IOException {
+        KeyFile storage = new KeyFile(file, Optional.empty(), Optional.empty(), new SecureRandom());
+        for (byte[] key : keys) {
+            storage.restore(SecretKey256.of(key));
+        }
     }
 
     /** Omits the keys. */

@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -20,7 +21,7 @@ class AdminTokensTest {
         Settings settings = Settings.load("flare.s3 { root-access-key = root, root-secret-key = a-long-secret }\n"
                 + "flare.data-dir = " + ConfigUtil.quoteString(directory.toString()));
         ClusterSecret secret = ClusterSecret.of("k3Jd9sLq0vXb7TfMw2ZhR5yNc8GuE1aP");
-        AdminTokens tokens = new AdminTokens(settings, secret, new Launch(true, false, List.of()));
+        AdminTokens tokens = new AdminTokens(settings, secret, new Launch(true, false, List.of(), Optional.empty()));
         Path file = directory.resolve("admin-token");
         Files.createDirectories(file.resolve("obstacle"));
 

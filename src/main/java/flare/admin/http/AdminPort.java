@@ -136,6 +136,7 @@ public final class AdminPort {
                 new WorkerRoutes(api.work(), api.recode(), slow),
                 new EventRoutes(new EventAdministration(api.reader(), Clock.systemUTC())),
                 new MetadataRoutes(api.metadata(), api.recode(), api.work(), slow),
+                new BackupRoutes(api.backups(), slow, blocking(system)),
                 new BucketRoutes(api.buckets(), api.space(), api.reader()),
                 new HistoryRoutes(
                         new HistoryAdministration(api.reader(), Clock.systemUTC(), access::isUsable),

@@ -35,6 +35,7 @@ import flare.background.repair.recode.RecodeConditions;
 import flare.background.repair.recode.RecodeWorker;
 import flare.background.worker.BlockingMetadata;
 import flare.background.worker.Coordinator;
+import flare.background.worker.DeferredWorker;
 import flare.background.worker.PausableWorker;
 import flare.background.worker.PausableWorker.Flag;
 import flare.background.worker.Progress;
@@ -52,6 +53,7 @@ import flare.data.health.NodeMapActor;
 import flare.data.health.NodeView;
 import flare.metadata.Metadata;
 import flare.metadata.Query;
+import flare.metadata.StoreFlag;
 import flare.metadata.WorkerCursor;
 import flare.model.Fault;
 import flare.model.FlareException;
@@ -294,7 +296,8 @@ public final class Repair {
                 .find(node)
                 .map(view -> view.space().disk())
                 .orElse("");
-        Worker expiry = lifecycle.worker(metadata, settings.batch(), term);
+        Worker expiry =
+                new DeferredWorker(lifecycle.worker(metadata, settings.batch(), term), StoreFlag.REHEARSAL, metadata);
         Copier copier = copier(term);
         HealWorker heal = new HealWorker(
                 metadata, copier, new HealTargets.NodeChecks(responding, usable, disks), settings, nanoTime);

@@ -5,6 +5,7 @@ import flare.metadata.Command;
 import flare.metadata.Metadata;
 import flare.metadata.Query;
 import flare.metadata.StoreFlag;
+import flare.metadata.backup.StoreSnapshot;
 import flare.model.ChunkId;
 import flare.model.Fault;
 import flare.model.FlareException;
@@ -59,6 +60,10 @@ public final class BlockingMetadata {
 
     public <R> CompletionStage<R> startLocalRead(Query<R> query) {
         return metadata.readStaleBlocking(query);
+    }
+
+    public CompletionStage<StoreSnapshot> snapshot() {
+        return metadata.snapshot();
     }
 
     public ChangeSignal changes() {

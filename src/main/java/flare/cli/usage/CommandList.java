@@ -23,7 +23,7 @@ public final class CommandList {
                     "Migration, replication and events",
                     List.of("import", "replication", "target", "events", "changes")),
             new Group("Disks and nodes", List.of("machine", "node", "protect", "rebalance", "recode", "raft")),
-            new Group("Backup, checks and repair", List.of("metadata", "ready", "scrub", "fsck", "repair")),
+            new Group("Backup, checks and repair", List.of("backup", "metadata", "ready", "scrub", "fsck", "repair")),
             new Group("Other commands", List.of("cluster", "package", "version", "help")));
 
     private static final int NAME_WIDTH = 18;

@@ -5,7 +5,7 @@ import java.io.IOException;
 /** Reports that a backup is damaged, incomplete or in an unsupported format. */
 public final class BackupException extends IOException {
 
-    BackupException(String message) {
+    public BackupException(String message) {
         super(message);
     }
 }

@@ -31,7 +31,7 @@ public record BackupHeader(
         }
     }
 
-    byte[] encode() {
+    public byte[] encode() {
         List<Object> values = List.of(cluster, epoch, featureLevel, term, index, taken, version);
         List<String> lines = new ArrayList<>();
         for (int i = 0; i < NAMES.size(); i++) {
@@ -40,7 +40,7 @@ public record BackupHeader(
         return ChecksummedText.encode(FORMAT, lines);
     }
 
-    static BackupHeader decode(byte[] bytes) throws BackupException {
+    public static BackupHeader decode(byte[] bytes) throws BackupException {
         List<String> values = new ArrayList<>();
         List<String> lines = ChecksummedText.decode(FORMAT, bytes, "the backup's header");
         for (int i = 0; i < NAMES.size(); i++) {

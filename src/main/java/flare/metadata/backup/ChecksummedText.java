@@ -6,13 +6,13 @@ import java.util.Arrays;
 import java.util.List;
 
 /** A text format whose first line names the format and whose last line is a checksum of all preceding lines. */
-final class ChecksummedText {
+public final class ChecksummedText {
 
     private static final String CHECKSUM_PREFIX = "crc32c ";
 
     private ChecksummedText() {}
 
-    static byte[] encode(String format, List<String> lines) {
+    public static byte[] encode(String format, List<String> lines) {
         StringBuilder text = new StringBuilder(format).append('\n');
         lines.forEach(line -> text.append(line).append('\n'));
         String crc = crc(text.toString());
@@ -20,7 +20,7 @@ final class ChecksummedText {
     }
 
     /** Verifies the text and returns the lines between the format and the checksum. */
-    static List<String> decode(String format, byte[] bytes, String what) throws BackupException {
+    public static List<String> decode(String format, byte[] bytes, String what) throws BackupException {
         String text = new String(bytes, StandardCharsets.UTF_8);
         int end = text.lastIndexOf(CHECKSUM_PREFIX);
         boolean valid = end > 0

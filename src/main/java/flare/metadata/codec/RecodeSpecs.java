@@ -1,6 +1,7 @@
 package flare.metadata.codec;
 
 import flare.metadata.Command;
+import flare.metadata.FeatureLevel;
 import flare.metadata.wire.Operation;
 import java.util.List;
 
@@ -10,6 +11,7 @@ final class RecodeSpecs {
     static final List<CommandSpec<?, ?>> ALL = List.of(
             CommandSpec.of(Command.AddSuccessor.class, Operation::getAddSuccessor)
                     .checked(add -> CommandCheck.successor(add.successor()))
+                    .since(add -> add.fromBackup() ? FeatureLevel.STORE_BACKUPS : FeatureLevel.BASELINE)
                     .with(CommandSpec.Trait.GROWS),
             CommandSpec.of(Command.ReplaceBlobs.class, Operation::getReplaceBlobs)
                     .checked(replace ->

@@ -85,6 +85,7 @@ public final class MetaDirectory implements AutoCloseable {
             // Delete checkpoints left by a crashed check or export. Their hard links keep obsolete files on disk.
             DurableFiles.deleteTree(directory.scratch());
             DurableFiles.deleteTree(directory.exported());
+            DurableFiles.deleteTree(directory.backingUp());
             directory.makeRenamesDurable();
             return directory;
         } catch (IOException | RuntimeException | Error e) {
@@ -101,6 +102,11 @@ public final class MetaDirectory implements AutoCloseable {
     /** Returns the path for the temporary checkpoint of an export. */
     public Path exported() {
         return root.resolve("export");
+    }
+
+    /** Returns the path for the temporary files of whole-store backups. */
+    public Path backingUp() {
+        return root.resolve("backup");
     }
 
     public Path importing() {

@@ -8,6 +8,7 @@ import flare.metadata.rows.DamagedStateException;
 import flare.metadata.rows.EntryBatch;
 import flare.metadata.rows.Family;
 import flare.metadata.rows.Keys;
+import flare.metadata.rows.RowReader;
 import flare.metadata.rows.TableCheck;
 import flare.metadata.wire.ClusterValue;
 import flare.metadata.wire.PositionRow;
@@ -31,23 +32,27 @@ public final class CheckpointHeader {
     public static BackupHeader read(Path checkpoint, Path logDirectory, Instant now) throws IOException {
         TableCheck.readAll(checkpoint);
         try (CheckpointRows rows = CheckpointRows.open(checkpoint, logDirectory)) {
-            byte[] cluster = rows.get(Family.META, Keys.CLUSTER);
-            byte[] position = rows.get(Family.META, Keys.POSITION);
-            if (cluster == null || position == null) {
-                throw new IOException("Cannot export the metadata because the cluster is not initialized yet");
-            }
-            ClusterState state = ValueCodec.decode(EntryBatch.parse(Family.META, cluster, ClusterValue.parser()));
-            PositionRow at = EntryBatch.parse(Family.META, position, PositionRow.parser());
-            return new BackupHeader(
-                    state.clusterId(),
-                    state.epoch(),
-                    state.featureLevel(),
-                    at.getTerm(),
-                    at.getIndex(),
-                    now.truncatedTo(ChronoUnit.SECONDS),
-                    BuildInfo.version());
+            return of(rows, now);
         } catch (UncheckedIOException e) {
             throw new IOException(e.getMessage(), e);
         }
+    }
+
+    static BackupHeader of(RowReader rows, Instant now) throws IOException {
+        byte[] cluster = rows.get(Family.META, Keys.CLUSTER);
+        byte[] position = rows.get(Family.META, Keys.POSITION);
+        if (cluster == null || position == null) {
+            throw new IOException("Cannot export the metadata because the cluster is not initialized yet");
+        }
+        ClusterState state = ValueCodec.decode(EntryBatch.parse(Family.META, cluster, ClusterValue.parser()));
+        PositionRow at = EntryBatch.parse(Family.META, position, PositionRow.parser());
+        return new BackupHeader(
+                state.clusterId(),
+                state.epoch(),
+                state.featureLevel(),
+                at.getTerm(),
+                at.getIndex(),
+                now.truncatedTo(ChronoUnit.SECONDS),
+                BuildInfo.version());
     }
 }

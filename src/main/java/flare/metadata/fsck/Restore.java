@@ -42,11 +42,11 @@ public final class Restore {
     /** Applies all changes in one atomic write. */
     public static Done of(RocksState state, UUID cluster, Position to) throws IOException {
         Restore restore = new Restore(cluster);
-        state.change(to, restore::apply);
+        state.change(to, entry -> restore.apply(entry, state));
         return new Done(to, restore.epoch, restore.sessions);
     }
 
-    private void apply(ApplyContext entry) {
+    private void apply(ApplyContext entry, RocksState state) {
         EntryBatch batch = entry.batch();
         byte @Nullable [] row = batch.get(Family.META, Keys.CLUSTER);
         if (row == null) {
@@ -69,8 +69,11 @@ public final class Restore {
         ids.forEach(id -> SessionCommands.end(batch, id));
         sessions = ids.size();
         WorkerCommands workers = new WorkerCommands(entry);
-        workers.control(new Command.ControlWorker(WorkerCursor.RECLAIM, Command.WorkerAction.PAUSE));
-        workers.control(StoreFlag.RESTORED_STORE.set());
+        // The restore of a whole store begins on empty disks, and waits for them like a new store.
+        if (!StoreFlag.FETCHING_DATA.isSet(state::query)) {
+            workers.control(new Command.ControlWorker(WorkerCursor.RECLAIM, Command.WorkerAction.PAUSE));
+            workers.control(StoreFlag.RESTORED_STORE.set());
+        }
         if (before.featureLevel() < FeatureLevel.REVOCATIONS) {
             workers.control(StoreFlag.RESTORED_UPGRADE.set());
         }

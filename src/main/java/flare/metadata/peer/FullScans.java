@@ -3,10 +3,12 @@ package flare.metadata.peer;
 import flare.metadata.FsckReport;
 import flare.metadata.Referent;
 import flare.metadata.backup.BackupSource;
+import flare.metadata.backup.StoreSnapshot;
 import flare.metadata.files.MetaDirectory;
 import flare.metadata.fsck.CheckpointHeader;
 import flare.metadata.fsck.ChunkUsers;
 import flare.metadata.fsck.Fsck;
+import flare.metadata.fsck.PortableRows;
 import flare.metadata.raft.LiveState;
 import flare.metadata.rows.CheckpointRows;
 import flare.metadata.rows.RowReader;
@@ -14,6 +16,7 @@ import flare.model.ChunkId;
 import flare.util.io.DurableFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
@@ -50,6 +53,19 @@ final class FullScans {
             checkpoint(state);
             return new BackupSource(
                     CheckpointHeader.read(state, notes, now), state, () -> DurableFiles.deleteTree(scratch));
+        } catch (IOException | RuntimeException e) {
+            DurableFiles.deleteTree(scratch);
+            throw e;
+        }
+    }
+
+    /** Each snapshot has its own directory, because a backup whose destination hangs may not have closed the last one. */
+    StoreSnapshot snapshot(Instant now) throws IOException {
+        Path scratch = Files.createTempDirectory(DurableFiles.ensureDirectory(directory.backingUp()), "");
+        try {
+            Path state = scratch.resolve("state");
+            checkpoint(state);
+            return new PortableRows(state, scratch, now);
         } catch (IOException | RuntimeException e) {
             DurableFiles.deleteTree(scratch);
             throw e;

@@ -3,6 +3,7 @@ package flare.metadata.peer;
 import flare.metadata.FsckReport;
 import flare.metadata.Referent;
 import flare.metadata.backup.BackupSource;
+import flare.metadata.backup.StoreSnapshot;
 import flare.model.ChunkId;
 import flare.model.Fault;
 import flare.model.FlareException;
@@ -70,6 +71,19 @@ final class MetadataScans implements Closeable {
         return reads.confirm()
                 .thenCompose(peer ->
                         CompletableFuture.supplyAsync(() -> exports.begin(() -> runExport(peer)), peer.readers()));
+    }
+
+    CompletionStage<StoreSnapshot> snapshot() {
+        return reads.confirm()
+                .thenCompose(peer -> CompletableFuture.supplyAsync(() -> takeSnapshot(peer), peer.readers()));
+    }
+
+    private StoreSnapshot takeSnapshot(OpenPeer peer) {
+        try {
+            return peer.scans().snapshot(clock.instant());
+        } catch (IOException | UncheckedIOException e) {
+            throw new FlareException(Fault.INTERNAL, "Cannot take a snapshot of the metadata: " + e.getMessage(), e);
+        }
     }
 
     private BackupSource runExport(OpenPeer peer) {

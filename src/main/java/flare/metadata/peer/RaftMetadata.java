@@ -14,6 +14,7 @@ import flare.metadata.RaftStatus;
 import flare.metadata.Referent;
 import flare.metadata.Session;
 import flare.metadata.backup.BackupSource;
+import flare.metadata.backup.StoreSnapshot;
 import flare.metadata.files.MetaDirectory;
 import flare.metadata.group.RaftTransport;
 import flare.metadata.group.VoterPlan;
@@ -305,6 +306,11 @@ public final class RaftMetadata implements Metadata, AutoCloseable {
     @Override
     public CompletionStage<List<Referent>> referents(Set<ChunkId> chunks, int limit) {
         return scans.referents(chunks, limit);
+    }
+
+    @Override
+    public CompletionStage<StoreSnapshot> snapshot() {
+        return scans.snapshot();
     }
 
     @Override

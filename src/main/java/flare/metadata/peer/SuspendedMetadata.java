@@ -12,6 +12,7 @@ import flare.metadata.Referent;
 import flare.metadata.Session;
 import flare.metadata.Unavailable;
 import flare.metadata.backup.BackupSource;
+import flare.metadata.backup.StoreSnapshot;
 import flare.metadata.files.StoppedPeer;
 import flare.metadata.raft.QueryThreads;
 import flare.metadata.raft.RemoteQueries;
@@ -145,6 +146,11 @@ final class SuspendedMetadata implements Metadata, AutoCloseable {
 
     @Override
     public CompletionStage<List<Referent>> referents(Set<ChunkId> chunks, int limit) {
+        return rejected();
+    }
+
+    @Override
+    public CompletionStage<StoreSnapshot> snapshot() {
         return rejected();
     }
 

@@ -55,6 +55,7 @@ final class SliceListing {
                 blob.getSize(),
                 blob.getReferences(),
                 latestId,
-                latest.hasCoding() ? Optional.of(CodingCodec.decode(latest.getCoding())) : Optional.empty());
+                latest.hasCoding() ? Optional.of(CodingCodec.decode(latest.getCoding())) : Optional.empty(),
+                BlobRows.origin(id, blob));
     }
 }

@@ -62,7 +62,7 @@ public final class MetadataImport {
     private static final long ENTRIES_PER_MILLI = 32;
 
     private static final long LOST_TERMS = 1L << 20;
-    private static final StoreMemory MEMORY = new StoreMemory(64L << 20, 32L << 20);
+    static final StoreMemory MEMORY = new StoreMemory(64L << 20, 32L << 20);
     private static final Pattern CLUSTER = Pattern.compile("(?m)^cluster ([0-9a-f-]{36})$");
 
     /**
@@ -233,7 +233,7 @@ public final class MetadataImport {
     public static long nextLogIndex(BackupHeader header, Instant now) throws IOException {
         // If an earlier restore ran on a clock that was ahead, the backup's log index can correspond to a time
         // after the backup was taken.
-        Instant ofLog = Instant.ofEpochMilli(header.index() / ENTRIES_PER_MILLI + 1);
+        Instant ofLog = timeOf(header.index()).plusMillis(1);
         Instant latest = ofLog.isAfter(header.taken()) ? ofLog : header.taken();
         if (now.isBefore(latest)) {
             throw new IOException("The system clock (" + now + ") is behind the time of the backup (" + latest
@@ -241,6 +241,11 @@ public final class MetadataImport {
                     + "so old ids could otherwise be reused.");
         }
         return now.toEpochMilli() * ENTRIES_PER_MILLI;
+    }
+
+    /** Returns the time of the restore that has continued the log at this index. */
+    public static Instant timeOf(long logIndex) {
+        return Instant.ofEpochMilli(logIndex / ENTRIES_PER_MILLI);
     }
 
     private void rejectOtherClusters(BackupHeader header) throws IOException {

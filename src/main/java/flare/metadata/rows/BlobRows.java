@@ -24,6 +24,11 @@ public final class BlobRows {
                 Family.BLOB, Keys.blob(id), BlobRow.parser(), () -> "Blob " + id + " is referenced, but has no row");
     }
 
+    /** Returns the id of the first blob that had the bytes. Recodes and restores do not change it. */
+    public static BlobId origin(BlobId id, BlobRow blob) {
+        return blob.hasOrigin() ? ValueCodec.decode(blob.getOrigin()) : id;
+    }
+
     public static BlobId blobOf(SliceRow slice) {
         return new BlobId(slice.getSession(), slice.getCounter());
     }

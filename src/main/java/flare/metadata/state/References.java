@@ -112,9 +112,21 @@ final class References {
         BlobRow changed = row.build();
         batch.put(Family.BLOB, key, changed);
         batch.space().blob(key, blob, changed);
-        if (references == 0) {
+        if (references == 0 && blob.getChunks() == 0) {
+            deletePlaceholder(key, changed);
+        } else if (references == 0) {
             batch.put(Family.DEAD, key, DeadRow.getDefaultInstance());
             batch.counters().setDeadBlobs(batch.counters().getDeadBlobs() + 1);
+        }
+    }
+
+    /** A placeholder has no copies, so nothing has to be reclaimed before its row is deleted. */
+    private void deletePlaceholder(byte[] key, BlobRow blob) {
+        batch.delete(Family.BLOB, key);
+        batch.space().blob(key, blob, null);
+        batch.counters().setBlobs(batch.counters().getBlobs() - 1);
+        if (blob.hasSuccessor()) {
+            count(ValueCodec.decode(blob.getSuccessor()), -1, 0);
         }
     }
 }

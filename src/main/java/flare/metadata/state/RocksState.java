@@ -168,10 +168,15 @@ public final class RocksState implements ReplicatedState {
 
     /** Writes a change atomically, as if it were the entry at {@code position}. Only for offline use. */
     public void change(Position position, Consumer<ApplyContext> change) throws IOException {
+        change(position, lastStampMillis, change);
+    }
+
+    /** Also sets the log time. */
+    public void change(Position position, long stampMillis, Consumer<ApplyContext> change) throws IOException {
         try (EntryBatch batch = new EntryBatch(store)) {
-            change.accept(new ApplyContext(batch, position, LogTime.of(lastStampMillis), lastStampMillis));
+            change.accept(new ApplyContext(batch, position, LogTime.of(stampMillis), stampMillis));
             batch.finish();
-            moveTo(position, lastStampMillis, batch);
+            moveTo(position, stampMillis, batch);
         } catch (UncheckedIOException e) {
             throw e.getCause();
         }

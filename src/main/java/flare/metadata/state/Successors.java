@@ -9,11 +9,11 @@ import flare.metadata.rows.BlobRows;
 import flare.metadata.rows.EntryBatch;
 import flare.metadata.rows.Family;
 import flare.metadata.rows.Keys;
+import flare.metadata.wire.BlobIdValue;
 import flare.metadata.wire.BlobRow;
 import flare.metadata.wire.ExtentsRow;
 import flare.metadata.wire.SliceRow;
 import flare.model.BlobId;
-import flare.model.ChunkId;
 import flare.model.Fault;
 import java.util.Set;
 
@@ -46,8 +46,12 @@ final class Successors {
                 entry.hasLevel(FeatureLevel.RECODING),
                 Fault.CONFLICT,
                 () -> "Recoding needs feature level " + FeatureLevel.RECODING);
-        ApplyContext.require(!workers.isPaused(WorkerCursor.RECODE), Fault.CONFLICT, () -> "Recoding was canceled");
-        BlobRow old = new CopyRows(batch).liveBlob(new ChunkId(add.blob(), 0));
+        ApplyContext.require(
+                add.fromBackup() || !workers.isPaused(WorkerCursor.RECODE),
+                Fault.CONFLICT,
+                () -> "Recoding was canceled");
+        BlobRow old = batch.readOr(Family.BLOB, Keys.blob(add.blob()), BlobRow.getDefaultInstance());
+        ApplyContext.require(old.getReferences() > 0, Fault.CONFLICT, () -> "Blob " + add.blob() + " no longer exists");
         ApplyContext.require(
                 !old.hasSuccessor(), Fault.CONFLICT, () -> "Blob " + add.blob() + " already has a successor");
         ApplyContext.require(
@@ -56,6 +60,14 @@ final class Successors {
                 () -> "Blob " + add.blob() + " has " + old.getSize() + " bytes, but its successor has "
                         + add.successor().size());
         objects.content().createBlob(add.successor(), old.getSize(), 0);
+        if (entry.hasLevel(FeatureLevel.STORE_BACKUPS)) {
+            BlobId id = add.successor().id();
+            BlobIdValue origin = ValueCodec.encode(BlobRows.origin(add.blob(), old));
+            batch.put(
+                    Family.BLOB,
+                    Keys.blob(id),
+                    BlobRows.row(batch, id).toBuilder().setOrigin(origin).build());
+        }
         batch.put(
                 Family.BLOB,
                 Keys.blob(add.blob()),
@@ -92,10 +104,13 @@ final class Successors {
         }
         if (added.getSlicesCount() > 0) {
             boolean counted = batch.space().isCounted(Family.EXTENTS, key);
+            // No metadata backup refers to a placeholder, so its replacement outdates none.
+            if (BlobRows.row(batch, BlobRows.blobOf(removed.getSlices(0))).getChunks() > 0) {
+                workers.blobsReplaced();
+            }
             objects.references().share(added.build(), counted);
             objects.references().release(removed.build(), counted);
             objects.references().put(replace.version(), changed.build());
-            workers.blobsReplaced();
         }
         return added.getSlicesCount();
     }

@@ -28,12 +28,14 @@ public final class ClusterInitializer {
      * @param created true if this start has created the cluster
      * @param incomplete true if the store still lacked its voters or its coding. See {@code NewStore}.
      * @param restored true if the store was restored, and still lacked its voters
+     * @param fetchesData true if the restore of a whole store has not fetched all object data
      */
     public record Result(
             ClusterState state,
             boolean created,
             boolean incomplete,
             boolean restored,
+            boolean fetchesData,
             boolean createdForMinio,
             boolean hadRootCredentials,
             boolean upgradedByRestore) {
@@ -71,34 +73,47 @@ public final class ClusterInitializer {
      */
     public Result initialize() {
         CodingChoice coding = settings.coding().choice();
-        // Start with the number of copies that the scheme will require, so that no early write has too few.
-        ClusterSettings seed = new ClusterSettings(
-                Math.max(
-                        settings.object().copies(),
-                        coding.scheme().map(scheme -> scheme.parity() + 1).orElse(1)),
-                settings.object().chunkSize().toInt(),
-                settings.placement().strategy().spelling());
+        boolean fetchesData = isFlagSet(StoreFlag.FETCHING_DATA);
         if (!coding.isOff()) {
             requests.retry(() -> markIfNew(StoreFlag.INITIAL_CODING));
         }
         // Also check the object count, because older versions store objects without clearing NEW_STORE.
         boolean incomplete = usesDisks
                 && requests.retry(() -> markIfNew(StoreFlag.NEW_STORE))
-                && requests.retry(() -> metadata.read(new Query.GetCounts())).objects() == 0;
+                && (fetchesData
+                        || requests.retry(() -> metadata.read(new Query.GetCounts()))
+                                        .objects()
+                                == 0);
         boolean restored = usesDisks && isFlagSet(StoreFlag.RESTORED_STORE);
         boolean createdForMinio = settings.s3().minioCompatible() == MinioBehavior.Choice.AUTO
                 && requests.retry(() -> markIfNew(StoreFlag.MINIO_STORE));
         UUID proposed = UUID.randomUUID();
-        ClusterState state = requests.retry(() -> metadata.submit(new Command.InitCluster(proposed, seed)));
+        ClusterState state = requests.retry(() -> metadata.submit(new Command.InitCluster(proposed, seed(settings))));
         warnIfCopiesAreIgnored(state.settings().wantedCopies());
         return new Result(
                 state,
                 state.clusterId().equals(proposed),
                 incomplete,
                 restored,
+                fetchesData,
                 createdForMinio,
                 isFlagSet(StoreFlag.ROOT_CREDENTIALS),
                 isFlagSet(StoreFlag.RESTORED_UPGRADE));
+    }
+
+    /** Returns the settings with which a new store begins. */
+    public static ClusterSettings seed(Settings settings) {
+        // Start with the number of copies that the scheme will require, so that no early write has too few.
+        return new ClusterSettings(
+                Math.max(
+                        settings.object().copies(),
+                        settings.coding()
+                                .choice()
+                                .scheme()
+                                .map(scheme -> scheme.parity() + 1)
+                                .orElse(1)),
+                settings.object().chunkSize().toInt(),
+                settings.placement().strategy().spelling());
     }
 
     /** Returns false if the level is lower or cannot be read at the moment, for example during an election. */

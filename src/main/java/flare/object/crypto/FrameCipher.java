@@ -1,6 +1,7 @@
 package flare.object.crypto;
 
 import flare.model.CiphertextSize;
+import flare.util.CipherWarmUp;
 import java.nio.ByteBuffer;
 import java.security.GeneralSecurityException;
 import java.security.InvalidAlgorithmParameterException;

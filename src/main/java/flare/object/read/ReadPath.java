@@ -21,6 +21,7 @@ import flare.object.common.KeyRing;
 import flare.object.common.ObjectEnvironment;
 import flare.object.common.ObjectMetrics;
 import flare.object.common.TransferAdmission;
+import flare.util.Futures;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -122,6 +123,21 @@ public final class ReadPath {
                             .mapMaterializedValue(opened -> NotUsed.getInstance()));
                 })
                 .whenComplete((result, failure) -> lease.close());
+    }
+
+    /** Reads a range of a blob's stored bytes into memory, without decrypting them. */
+    public CompletionStage<ByteString> readStored(Extent.Slice range) {
+        ReadLease lease = new ReadLease(environment.metadata().session().pin(), metrics);
+        return Futures.attempt(() -> {
+                    lease.hold(admission.admitDownload(range.length(), 0));
+                    return new SegmentReader(context, keys, lease, Optional.empty())
+                            .open(new Segment.Chunks(List.of(range), List.of()), List.of(), true);
+                })
+                .thenCompose(opened -> opened.buffered().isPresent()
+                        ? CompletableFuture.completedStage(opened.buffered().get())
+                        : opened.bytes()
+                                .runFold(ByteString.emptyByteString(), ByteString::concat, environment.materializer()))
+                .whenComplete((_, _) -> lease.close());
     }
 
     private CompletionStage<ObjectRead> openWithLease(

@@ -17,20 +17,24 @@ import flare.object.read.ChunkPages;
 import flare.object.read.ChunkRange;
 import flare.object.read.ReadPath;
 import flare.object.write.WritePath;
+import flare.util.Futures;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import org.apache.pekko.stream.KillSwitches;
 import org.apache.pekko.stream.SharedKillSwitch;
+import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 
 /**
  * Rewrites a blob in another layout through the normal read and write paths, and records the result as the blob's
  * successor (invariant E7). It needs no encryption key, because it copies the stored bytes, and neither the position nor
- * the nonce of an encrypted frame depends on the blob's id or on its chunks.
+ * the nonce of an encrypted frame depends on the blob's id or on its chunks. A backup reads the stored bytes here, and a
+ * restore is a rewrite whose source is that backup.
  */
 public final class BlobRewriter {
 
@@ -75,7 +79,7 @@ public final class BlobRewriter {
                                 successor -> {
                                     requireScheme(successor, scheme);
                                     requireCrc(request.source(), crc, successor);
-                                    return new Command.AddSuccessor(blob, successor, term);
+                                    return new Command.AddSuccessor(blob, successor, term, false);
                                 }))));
         CompletionStage<Command.Done> cancelable = result.toCompletableFuture();
         cancelable.whenComplete((done, failure) -> {
@@ -84,6 +88,30 @@ public final class BlobRewriter {
             }
         });
         return cancelable.toCompletableFuture();
+    }
+
+    /** Reads a range of a blob's stored bytes into memory. */
+    public CompletionStage<ByteString> read(Extent.Slice range) {
+        return Failures.converting(Futures.attempt(() -> reads.readStored(range)));
+    }
+
+    /** Stores bytes from a backup as the blob's successor. Fails like {@link #rewrite}. */
+    public CompletionStage<Command.Done> restore(BlobId blob, ByteString bytes, ClusterSettings cluster) {
+        return Failures.converting(Futures.attempt(() -> writes.rewrite(cluster, bytes, restored(blob, cluster))));
+    }
+
+    /** Streams a large blob from a backup. */
+    public CompletionStage<Command.Done> restore(
+            BlobId blob, long size, Source<ByteString, ?> bytes, ClusterSettings cluster) {
+        return Failures.converting(Futures.attempt(
+                () -> writes.rewrite(size, cluster, bytes.via(shutdown.flow()), restored(blob, cluster))));
+    }
+
+    private Function<Command.NewContent.Blob, Command<Command.Done>> restored(BlobId blob, ClusterSettings cluster) {
+        return successor -> {
+            requireScheme(successor, cluster.coding().schemeFor(successor.size()));
+            return new Command.AddSuccessor(blob, successor, metadata.status().term(), true);
+        };
     }
 
     /** Aborts running and future rewrites, so that they do not use data nodes that are shutting down. */

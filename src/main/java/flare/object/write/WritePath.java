@@ -199,6 +199,19 @@ public final class WritePath {
             ClusterSettings cluster,
             Source<ByteString, ?> storedBytes,
             Function<Command.NewContent.Blob, Command<T>> command) {
+        return rewrite(size, cluster, Body.Streamed.ofCopy(storedBytes, environment.materializer()), command);
+    }
+
+    /** Rewrites a blob that is in memory. A small one needs no stream. */
+    public <T> CompletionStage<T> rewrite(
+            ClusterSettings cluster, ByteString storedBytes, Function<Command.NewContent.Blob, Command<T>> command) {
+        return storedBytes.size() <= Math.min(Upload.SMALL_BYTES, cluster.chunkBytes())
+                ? rewrite(storedBytes.size(), cluster, new Body.Buffered(storedBytes), command)
+                : rewrite(storedBytes.size(), cluster, Source.single(storedBytes), command);
+    }
+
+    private <T> CompletionStage<T> rewrite(
+            long size, ClusterSettings cluster, Body body, Function<Command.NewContent.Blob, Command<T>> command) {
         UploadSpec spec = UploadSpec.ofRewrite(size, cluster);
         Reservation memory = admission.admitUpload(spec.length());
         return CompletableFuture.completedFuture(spec)
@@ -210,7 +223,7 @@ public final class WritePath {
                             codingPause,
                             new OutstandingBytes(copyBuffers),
                             admitted);
-                    return upload.store(Body.Streamed.ofCopy(storedBytes, environment.materializer()), admission)
+                    return upload.store(body, admission)
                             .thenCompose(stored -> upload.commit(
                                     stored, written -> command.apply((Command.NewContent.Blob) written.content())));
                 })

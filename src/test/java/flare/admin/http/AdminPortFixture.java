@@ -143,6 +143,9 @@ abstract class AdminPortFixture {
                 () -> {
                     throw new UnsupportedOperationException("no replication");
                 },
+                () -> {
+                    throw new UnsupportedOperationException("no backups");
+                },
                 new ReadabilityCheck(new BlockingMetadata(reader.metadata(), reader.timeout()), chunks -> Map.of()),
                 false);
     }

@@ -60,7 +60,7 @@ final class GoldenRecoding {
                         Optional.empty(),
                         Optional.empty(),
                         WriteCondition.NONE),
-                new Command.AddSuccessor(OLD, successor, Golden.SECOND.term()),
+                new Command.AddSuccessor(OLD, successor, Golden.SECOND.term(), false),
                 new Command.ReplaceBlobs(version, List.of(OLD), Golden.SECOND.term())));
         return new EntryCodec.Entry(
                 LogTime.of(GoldenEntry.STAMP_MILLIS + 1),

@@ -281,7 +281,7 @@ final class HistorySimulation {
         if (slice.latest().equals(slice.blob())) {
             Command.NewContent.Blob successor = writes.blob(slice.size());
             oracle.originals.put(successor.id(), oracle.original(slice.blob()));
-            oracle.accept(new Command.AddSuccessor(slice.blob(), successor, SteppedState.TERM));
+            oracle.accept(new Command.AddSuccessor(slice.blob(), successor, SteppedState.TERM, false));
         }
         long version = slice.position().version();
         assertThat(oracle.accept(new Command.ReplaceBlobs(version, List.of(slice.blob()), SteppedState.TERM)))

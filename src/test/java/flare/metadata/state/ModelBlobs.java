@@ -25,6 +25,9 @@ final class ModelBlobs {
         @Nullable
         BlobId successor;
 
+        @Nullable
+        BlobId origin;
+
         final List<ChunkRecord> chunks = new ArrayList<>();
         final Map<ChunkId, ChunkRecord> beforeFreed = new HashMap<>();
         final Map<ChunkId, Long> copiedAt = new HashMap<>();

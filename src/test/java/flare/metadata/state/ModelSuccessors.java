@@ -30,13 +30,17 @@ final class ModelSuccessors {
         state.entry.requireTerm(add.term());
         ClusterState cluster = state.cluster.state;
         ModelEntry.require(cluster != null && cluster.featureLevel() >= 7, Fault.CONFLICT, "feature level");
-        ModelEntry.require(!state.workers.find(WorkerCursor.RECODE).paused(), Fault.CONFLICT, "canceled");
+        ModelEntry.require(
+                add.fromBackup() || !state.workers.find(WorkerCursor.RECODE).paused(), Fault.CONFLICT, "canceled");
         ModelEntry.require(state.blobs.isLive(new ChunkId(add.blob(), 0)), Fault.CONFLICT, "unreferenced");
         ModelBlobs.Blob old = state.blobs.get(add.blob());
         ModelEntry.require(old.successor == null, Fault.CONFLICT, "has a successor");
         ModelEntry.require(old.size == add.successor().size(), Fault.INVALID_ARGUMENT, "size");
         state.copies.create(add.successor(), old.size);
         old.successor = add.successor().id();
+        if (cluster.featureLevel() >= 13) {
+            state.blobs.get(old.successor).origin = old.origin == null ? add.blob() : old.origin;
+        }
         return new Command.Done();
     }
 
@@ -117,6 +121,7 @@ final class ModelSuccessors {
         ModelBlobs.Blob blob = state.blobs.get(id);
         Optional<Coding> coding =
                 state.blobs.get(latest(id)).chunks.get(0).shard().map(Shard::coding);
-        return new Query.ScannedSlice(position, id, blob.size, blob.count, latest(id), coding);
+        return new Query.ScannedSlice(
+                position, id, blob.size, blob.count, latest(id), coding, blob.origin == null ? id : blob.origin);
     }
 }

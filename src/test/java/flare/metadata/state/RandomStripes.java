@@ -89,7 +89,7 @@ final class RandomStripes {
                         id, scheme(), size, 30, ordinal -> List.of(new NodeId(1 + ordinal % (RandomIds.NODES - 1))))
                 : new Command.NewContent.Blob(
                         id, 1 + random.nextInt(2), List.of(new ChunkRecord(new ChunkId(id, 0), size, 0, ids.nodes())));
-        return new Command.AddSuccessor(random.nextInt(6) == 0 ? ids.blob() : slice.latest(), successor, term);
+        return new Command.AddSuccessor(random.nextInt(6) == 0 ? ids.blob() : slice.latest(), successor, term, false);
     }
 
     /** Returns most locations in the shard's blob, including its own and those of other stripes, and a wrong one. */

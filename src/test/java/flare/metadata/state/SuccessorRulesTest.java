@@ -74,7 +74,7 @@ class SuccessorRulesTest extends StripeRulesFixture {
         accept(new Command.RaiseFeatureLevel(FeatureLevel.RECODING));
         reject(Fault.INVALID_ARGUMENT, add(SIZE, 3));
         reject(Fault.INVALID_ARGUMENT, add(SIZE - 1, -1));
-        reject(Fault.CONFLICT, new Command.AddSuccessor(blobId(), add(SIZE, -1).successor(), TERM - 1));
+        reject(Fault.CONFLICT, new Command.AddSuccessor(blobId(), add(SIZE, -1).successor(), TERM - 1, false));
         accept(new Command.ControlWorker(WorkerCursor.RECODE, Command.WorkerAction.PAUSE));
         reject(Fault.CONFLICT, add(SIZE, -1));
         accept(new Command.ControlWorker(WorkerCursor.RECODE, Command.WorkerAction.START));
@@ -109,7 +109,8 @@ class SuccessorRulesTest extends StripeRulesFixture {
                         size,
                         SHARD_LENGTH,
                         ordinal -> ordinal == missingOrdinal ? List.of() : List.of(holder(ordinal))),
-                TERM);
+                TERM,
+                false);
     }
 
     private long replace(long version) throws Exception {

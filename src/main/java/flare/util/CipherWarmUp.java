@@ -1,6 +1,5 @@
-package flare.object.crypto;
+package flare.util;
 
-import flare.util.DaemonThreads;
 import java.nio.ByteBuffer;
 import java.security.GeneralSecurityException;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -9,7 +8,7 @@ import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * Warms up AES-GCM, which is used for HTTPS and encrypted objects. The JVM uses the CPU's AES instructions only after
+ * Warms up AES-GCM, which is used for HTTPS, encrypted objects and backups. The JVM uses the CPU's AES instructions only after
  * several thousand calls, regardless of how much data each call processes. Until then, the cipher is about fifty times
  * slower.
  */
@@ -36,7 +35,7 @@ public final class CipherWarmUp {
         SecretKeySpec key = new SecretKeySpec(new byte[32], "AES");
         byte[] plain = new byte[BYTES];
         try {
-            Cipher cipher = FrameCipher.cipher();
+            Cipher cipher = Cipher.getInstance("AES/GCM/NoPadding");
             for (int call = 0; call < CALLS; call++) {
                 GCMParameterSpec nonce = new GCMParameterSpec(
                         TAG_BITS, ByteBuffer.allocate(NONCE_BYTES).putInt(call).array());

@@ -1,0 +1,55 @@
+package flare.background.worker;
+
+import flare.metadata.StoreFlag;
+import flare.sync.copy.Step;
+import java.time.Duration;
+import java.util.Optional;
+
+/** Holds a worker back while a flag is set that only a restore sets. Once the flag is clear, it is not read again. */
+public final class DeferredWorker implements Worker {
+
+    private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
+
+    private final Worker worker;
+    private final StoreFlag flag;
+    private final BlockingMetadata metadata;
+    private boolean isHeld;
+    private boolean isReleased;
+
+    public DeferredWorker(Worker worker, StoreFlag flag, BlockingMetadata metadata) {
+        this.worker = worker;
+        this.flag = flag;
+        this.metadata = metadata;
+    }
+
+    @Override
+    public String name() {
+        return worker.name();
+    }
+
+    @Override
+    public void start(Runnable wake) {
+        worker.start(wake);
+    }
+
+    @Override
+    public void stop() {
+        worker.stop();
+    }
+
+    @Override
+    public Step step() {
+        if (!isReleased) {
+            isHeld = metadata.isSet(flag);
+            isReleased = !isHeld;
+        }
+        return isHeld ? Step.Idle.untilChange(POLL_INTERVAL) : worker.step();
+    }
+
+    @Override
+    public Stats stats() {
+        return isHeld
+                ? new Stats(0, -1, "paused since the restore; run 'flare backup resume' to continue", Optional.empty())
+                : worker.stats();
+    }
+}

@@ -1,0 +1,47 @@
+package flare.cli.backup;
+
+import flare.admin.json.BackupStatus;
+import flare.cli.common.Text;
+import flare.model.text.Durations;
+import java.io.PrintWriter;
+import java.time.Duration;
+
+/** The text that describes whole-store backups. */
+public final class BackupLines {
+
+    static final String STATIC_KEY =
+            "Encrypted objects need a key that is not in the backup, such as the static key. Keep that key too.";
+
+    private BackupLines() {}
+
+    static void print(BackupStatus status, PrintWriter out) {
+        BackupStatus.Schedule schedule = status.schedule();
+        out.println("schedule  "
+                + (schedule == null
+                        ? "none"
+                        : "every " + Durations.format(Duration.ofSeconds(schedule.intervalSeconds())) + " to "
+                                + schedule.destination()
+                                + (schedule.next() == null ? "" : ", next at " + schedule.next())));
+        out.println("last      " + (status.lastGood() == null ? "none" : describe(status.lastGood())));
+        if (status.failure() != null) {
+            out.println("failed    " + status.failure().time() + ": "
+                    + Text.printable(String.valueOf(status.failure().error())));
+        }
+        if (status.running() != null) {
+            out.println("running   " + describe(status.running()));
+        }
+        if (status.rehearsal()) {
+            out.println("paused    Events, replication, lifecycle rules and backups, until 'flare backup resume'");
+        }
+    }
+
+    public static String describe(BackupStatus.Run good) {
+        return "backup " + good.number() + " at " + good.destination() + ", " + Text.duration(good.ageSeconds())
+                + " old";
+    }
+
+    public static String describe(BackupStatus.Running running) {
+        return Text.bytes(running.doneBytes()) + " of " + Text.bytes(running.totalBytes()) + " at "
+                + running.destination() + ", " + Text.bytes(running.sentBytes()) + " sent";
+    }
+}

@@ -1,0 +1,5 @@
+/** The commands for whole-store backups. */
+@NullMarked
+package flare.cli.backup;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,77 @@
+package flare.node;
+
+import flare.cli.backup.StoreRestorer;
+import flare.config.UncheckedSettings;
+import flare.metadata.recovery.MetadataImport;
+import flare.model.text.Plurals;
+import flare.node.process.ShutdownStack;
+import flare.sync.backup.BlobFetch;
+import flare.sync.backup.Meter;
+import flare.sync.backup.StoreAccess;
+import flare.sync.backup.files.Manifest;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.UncheckedIOException;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Restores a whole-store backup. It writes the metadata, runs a server until that has fetched the object data, and stops
+ * it. That server sets up its disks like a new store, so the backup fits any layout.
+ */
+final class StoreRestore {
+
+    private static final Logger LOG = LoggerFactory.getLogger(StoreRestore.class);
+
+    private final StoreRestorer.Request request;
+    private final ServerSetup setup;
+    private final RestoredDisks disks;
+    private final Meter meter;
+    private final PrintWriter out;
+
+    StoreRestore(StoreRestorer.Request request, ServerSetup setup, Meter meter, PrintWriter out) {
+        this.request = request;
+        this.setup = setup;
+        this.disks = new RestoredDisks(setup.settings());
+        this.meter = meter;
+        this.out = out;
+    }
+
+    Manifest run(Consumer<Throwable> onFailure) throws IOException {
+        String peer = MetadataImport.configuredPeer(UncheckedSettings.load(setup.overrides()));
+        Manifest backup = disks.select(request);
+        setup.begin();
+        LOG.info(
+                "Restoring backup {} of {} from {}",
+                backup.name().number(),
+                backup.taken(),
+                request.repository().address());
+        disks.writeMetadata(request, backup, peer);
+        Launch launch = new Launch(true, false, setup.minio().targets(), Optional.of(store -> fetch(store, backup)));
+        try (Node node = Node.start(setup.settings(), launch, new ShutdownStack(), onFailure, _ -> {})) {
+            setup.minio().afterStart(node.listedDisks());
+        } catch (UncheckedIOException e) {
+            throw e.getCause();
+        }
+        disks.finish();
+        return backup;
+    }
+
+    private void fetch(StoreAccess store, Manifest backup) {
+        try {
+            BlobFetch.Result result = new BlobFetch(
+                            store, BlobFetch.placeholders(store.metadata()), disks.scratch(), meter)
+                    .run(request.repository(), request.key(), backup);
+            result.damage().forEach(problem -> out.println("damaged: " + problem));
+            if (result.left() > 0) {
+                throw new IOException("the backup lacks the data of " + Plurals.count(result.left(), "blob")
+                        + ". Replace the damaged files and run this command again, or add --skip-damaged to remove the"
+                        + " objects that use them");
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}

@@ -1,0 +1,165 @@
+package flare.sync.backup;
+
+import flare.background.worker.BlockingMetadata;
+import flare.metadata.ClusterSettings;
+import flare.metadata.Command;
+import flare.metadata.Query;
+import flare.model.BlobId;
+import flare.model.FlareException;
+import flare.sync.backup.files.BackupKey;
+import flare.sync.backup.files.Bundle;
+import flare.sync.backup.files.Item;
+import flare.sync.backup.files.Manifest;
+import flare.sync.backup.files.Repository;
+import flare.sync.client.RetryPolicy;
+import flare.util.Interrupts;
+import flare.util.io.IoReason;
+import flare.util.rocksdb.ScratchMap;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Replaces the unreadable blobs of a running store with their bytes from a backup, as a recode does (invariant E7). A
+ * restore is the case in which all blobs are placeholders. All progress is in the metadata, so it can be repeated.
+ */
+public final class BlobFetch {
+
+    private static final Logger LOG = LoggerFactory.getLogger(BlobFetch.class);
+    private static final int PAGE_SIZE = 1000;
+
+    /** The pauses between them double, and outlast an election or the start of the data nodes. */
+    private static final int MAX_FAILED_ROUNDS = 7;
+
+    private static final Duration FIRST_PAUSE = Duration.ofMillis(500);
+
+    /** Selects the blobs that cannot be read, given their sizes. */
+    public interface Finder {
+        Set<BlobId> findUnreadable(Map<BlobId, Long> blobs);
+    }
+
+    /**
+     * @param found the number of unreadable blobs at the start
+     * @param left the number of those that the backup does not have intact
+     * @param damage the first problems with the backup's files
+     */
+    public record Result(long found, long left, List<String> damage) {}
+
+    private final StoreAccess store;
+    private final BlockingMetadata metadata;
+    private final Finder finder;
+    private final Path scratch;
+    private final Meter meter;
+
+    /** @param scratch a path for a temporary directory */
+    public BlobFetch(StoreAccess store, Finder finder, Path scratch, Meter meter) {
+        this.store = store;
+        this.metadata = store.metadata();
+        this.finder = finder;
+        this.scratch = scratch;
+        this.meter = meter;
+    }
+
+    public static Finder placeholders(BlockingMetadata metadata) {
+        return blobs -> blobs.keySet().stream()
+                .filter(blob ->
+                        metadata.readLocal(new Query.ListChunks(blob, 0, 1)).isEmpty())
+                .collect(Collectors.toSet());
+    }
+
+    /** Repeats its rounds until none is needed or one changes nothing. Throws if the store or the destination keeps failing. */
+    public Result run(Repository repository, BackupKey key, Manifest backup) throws IOException {
+        long found = -1;
+        long before = Long.MAX_VALUE;
+        List<String> damage = List.of();
+        boolean wasComplete = false;
+        for (int failures = 0; ; ) {
+            try (ScratchMap targets = new ScratchMap(scratch)) {
+                long term = metadata.term();
+                long left = scan(targets);
+                found = Math.max(found, left);
+                if (left == 0 || (left >= before && wasComplete)) {
+                    return new Result(found, left, left == 0 ? List.of() : damage);
+                }
+                failures = left < before ? 0 : failures;
+                before = left;
+                wasComplete = false;
+                ClusterSettings layout = store.cluster().settings();
+                BlobWrites.Targets lookup = id -> findTarget(targets, id);
+                damage = new ItemFetch(repository, key, id -> lookup.find(id).isPresent())
+                        .run(backup.bundles(Bundle.Kind.BLOBS), _ -> new BlobWrites(store, layout, lookup, meter));
+                wasComplete = term == metadata.term();
+            } catch (IOException | FlareException e) {
+                String reason = e instanceof IOException io ? IoReason.of(io) : e.getMessage();
+                if (++failures == MAX_FAILED_ROUNDS) {
+                    throw new IOException(reason, e);
+                }
+                LOG.warn("Retrying to fetch data from {}: {}", repository.address(), reason);
+                Interrupts.sleep(FIRST_PAUSE.multipliedBy(1L << failures), _ -> RetryPolicy.cancelled());
+            }
+        }
+    }
+
+    private static Optional<BlobId> findTarget(ScratchMap targets, Item.Id id) throws IOException {
+        return Optional.ofNullable(targets.get(id.bytes()))
+                .map(target -> Item.Id.read(ByteBuffer.wrap(target)))
+                .map(target -> new BlobId(target.high(), target.low()));
+    }
+
+    /**
+     * Switches each version from its unreadable blobs to their readable successors. Records the other unreadable blobs by
+     * their origins, and returns their number.
+     */
+    private long scan(ScratchMap targets) throws IOException {
+        long count = 0;
+        long bytes = 0;
+        List<CompletionStage<Long>> switching = new ArrayList<>();
+        Optional<Query.SlicePosition> from = Optional.of(new Query.SlicePosition(0, 0));
+        while (from.isPresent()) {
+            Query.SlicePage page = metadata.read(new Query.ScanSlices(from.get(), PAGE_SIZE));
+            Map<BlobId, Long> sizes = new HashMap<>();
+            for (Query.ScannedSlice slice : page.slices()) {
+                sizes.put(slice.blob(), slice.size());
+                sizes.put(slice.latest(), slice.size());
+            }
+            switching.forEach(metadata::await);
+            switching.clear();
+            Set<BlobId> unreadable = finder.findUnreadable(sizes);
+            Map<Long, List<BlobId>> replaceable = new TreeMap<>();
+            for (Query.ScannedSlice slice : page.slices()) {
+                byte[] origin = Item.Id.of(slice.origin()).bytes();
+                if (!unreadable.contains(slice.blob())) {
+                    continue;
+                }
+                if (!unreadable.contains(slice.latest())) {
+                    replaceable
+                            .computeIfAbsent(slice.position().version(), _ -> new ArrayList<>())
+                            .add(slice.blob());
+                } else if (targets.get(origin) == null) {
+                    targets.put(origin, Item.Id.of(slice.latest()).bytes());
+                    count++;
+                    bytes += slice.size();
+                }
+            }
+            replaceable.forEach((version, blobs) ->
+                    switching.add(metadata.start(new Command.ReplaceBlobs(version, blobs, metadata.term()))));
+            from = page.next();
+        }
+        switching.forEach(metadata::await);
+        meter.total.accumulateAndGet(bytes, Math::max);
+        meter.done.set(meter.total.get() - bytes);
+        return count;
+    }
+}

@@ -1,0 +1,52 @@
+package flare.sync.backup;
+
+import flare.metadata.Session;
+import java.time.Duration;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps the data of a snapshot on the disks while a backup reads it, like any other read (invariant I13). The hold ends
+ * early if it lasts long or space is short. The backup then misses the blobs that were deleted meanwhile, and takes a
+ * new snapshot, for which little is left to send. Thread-safe.
+ */
+final class ReclaimHold {
+
+    private static final Duration LIMIT = Duration.ofHours(1);
+    private static final Duration LIMIT_IF_NEARLY_FULL = Duration.ofSeconds(30);
+
+    private final StoreAccess store;
+    private final LongSupplier nanoTime;
+    private Session.@Nullable Pin pin;
+    private long sinceNanos;
+
+    ReclaimHold(StoreAccess store, LongSupplier nanoTime) {
+        this.store = store;
+        this.nanoTime = nanoTime;
+    }
+
+    synchronized void begin() {
+        end();
+        pin = store.pins().get();
+        sinceNanos = nanoTime.getAsLong();
+    }
+
+    synchronized boolean isHeld() {
+        return pin != null;
+    }
+
+    /** The backup's own thread cannot do this, because it may hang at the destination. */
+    synchronized void endIfTooLong() {
+        Duration limit = store.isNearlyFull().getAsBoolean() ? LIMIT_IF_NEARLY_FULL : LIMIT;
+        if (nanoTime.getAsLong() - sinceNanos > limit.toNanos()) {
+            end();
+        }
+    }
+
+    synchronized void end() {
+        if (pin != null) {
+            pin.close();
+            pin = null;
+        }
+    }
+}
