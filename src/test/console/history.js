@@ -64,6 +64,26 @@ visit('opens the history after a page load, and restores only the keys of the ch
   await page.getByText('1 changed object is reverted').waitFor();
 });
 
+visit('undoes the changes of one user, and skips a key that someone else changed later', async (page) => {
+  const bucket = await bucketWithHistory();
+  // A server without credentials treats every signed request as root's.
+  const asRoot = (/** @type {string} */ key, /** @type {string} */ text) =>
+    server.s3('PUT', `${bucket}/${key}`, text, { Authorization: 'AWS root:signature' });
+  await Promise.all(['a', 'b', 'status'].map((key) => asRoot(key, 'original')));
+  await Promise.all(['a', 'b'].map((key) => server.s3('PUT', `${bucket}/${key}`, 'spam')));
+  await Promise.all(['b', 'status'].map((key) => asRoot(key, 'newer')));
+  await open(page, `history/${bucket}`);
+  await page.getByRole('link', { name: 'anonymous' }).click();
+  await page.getByRole('link', { name: 'root' }).first().waitFor({ state: 'detached' });
+  await page.getByRole('button', { name: 'Restore to before 2 objects overwritten' }).click();
+  await page.getByRole('row', { name: 'b Skip' }).waitFor();
+  await assertFitsAndIsAccessible(page, 'the preview for one user');
+  await submit(page, 'Restore');
+  await page.getByText('Someone else (root) changed the key later').waitFor();
+  await assertFitsAndIsAccessible(page, 'the history of one user');
+  assert.deepEqual(await Promise.all(['a', 'b', 'status'].map((key) => read(`${bucket}/${key}`))), ['original', 'newer', 'newer']);
+});
+
 visitLong('deletes newer objects in a restore from history, and undoes the restore', async (page) => {
   const bucket = await bucketWithHistory();
   await fillAndEmpty(bucket);

@@ -17,9 +17,11 @@ import { admin } from './api.js';
  */
 
 /**
- * @typedef {object} Change a group of changes of the same kind and source
+ * @typedef {object} Change a group of changes of the same kind, source and author
  * @property {string} change
  * @property {string} source
+ * @property {string} [user]
+ * @property {string} [accessKey]
  * @property {number} count
  * @property {number} bytes
  * @property {string} key the common prefix if the group has several changes
@@ -36,7 +38,7 @@ import { admin } from './api.js';
  * @property {Point} point
  * @property {boolean} recreatesBucket
  * @property {Totals} totals
- * @property {{ key: string, action: 'recover' | 'revert' | 'delete' | 'keep' | 'reject', size: number }[]} keys
+ * @property {{ key: string, action: 'recover' | 'revert' | 'delete' | 'keep' | 'skip' | 'reject', size: number }[]} keys
  * @property {string[]} warnings
  */
 
@@ -47,6 +49,8 @@ import { admin } from './api.js';
  * @property {'running' | 'canceling' | 'done' | 'canceled'} state
  * @property {string} [prefix]
  * @property {string} [key]
+ * @property {string} [user]
+ * @property {string} [accessKey]
  * @property {string} [destination]
  * @property {string} started
  * @property {number} examined
@@ -56,6 +60,7 @@ import { admin } from './api.js';
  */
 
 /** @typedef {{ bucket: string, id?: number, prefix?: string, key?: string }} Scope a bucket, a prefix or a key */
+/** @typedef {{ user?: string, 'access-key'?: string }} Author empty for the changes of all users */
 /** @typedef {{ at?: string, point?: Point }} Moment empty for the present */
 /** @typedef {Record<string, string | number | boolean | undefined>} Query absent and empty values are omitted */
 
@@ -71,6 +76,10 @@ export const getHistory = (path, query, signal) => admin(`history/${path}?${enco
 
 /** @param {'enable' | 'restore' | 'fork' | 'cancel'} path @param {Query} query */
 export const postHistory = (path, query) => admin(`history/${path}?${encode(query)}`, { method: 'POST' });
+
+/** Returns a phrase such as "by ann with the access key K", or an empty string. @param {string} [user] @param {string} [accessKey] */
+export const describeAuthor = (user, accessKey) =>
+  [user && `by ${user}`, accessKey && `with the access key ${accessKey}`].filter(Boolean).join(' ');
 
 /** @param {Job} job */
 export const isActive = (job) => job.state === 'running' || job.state === 'canceling';

@@ -24,7 +24,7 @@ import java.util.stream.Collectors;
  * source stamps on delete markers, bucket history and forks. Level 13 adds the gaps in the log time, the grants of
  * declarations, the rules and checks of restores, lifecycle rules that keep more than 100 versions, and key shares.
  * It also adds announced version ids, conditional changes of settings, earlier notification rules, targets for root's buckets,
- * the settings of deleted buckets, and the condition key {@code flare:AllowedByUserPolicy}.
+ * the settings of deleted buckets, the authors of changes in a history, and the condition key {@code flare:AllowedByUserPolicy}.
  */
 public final class FeatureLevel {
 
@@ -81,6 +81,9 @@ public final class FeatureLevel {
 
     /** The level from which a deleted bucket's history keeps its settings for a recovery. */
     public static final int RECOVERED_SETTINGS = 13;
+
+    /** The level from which a history records the user and the access key of each change. */
+    public static final int HISTORY_AUTHORS = 13;
 
     /** The level from which a policy can deny or exclude single calls of MinIO's admin API. */
     public static final int DELEGATED_ACTIONS = 13;

@@ -47,6 +47,11 @@ public abstract class ForwardingMetadata implements Metadata {
     }
 
     @Override
+    public boolean recordsAuthors(BucketId bucket) {
+        return target.get().recordsAuthors(bucket);
+    }
+
+    @Override
     public Session session() {
         return target.get().session();
     }

@@ -2,6 +2,7 @@ package flare.metadata;
 
 import flare.model.BucketId;
 import flare.model.BucketName;
+import flare.model.history.Author;
 import flare.model.history.EncryptionRules;
 import flare.model.history.KeySelection;
 import java.time.Duration;
@@ -33,9 +34,24 @@ public sealed interface HistoryCommand<R> extends Command.History<R> {
      */
     record TrimHistory(BucketId bucket, Instant now, int limit) implements HistoryCommand<Long> {}
 
-    /** Starts to return the selected keys of an existing bucket to their state at the point. */
-    record StartRestore(BucketId bucket, long point, KeySelection keys, boolean deleteNewer, EncryptionRules rules)
-            implements HistoryCommand<Long> {}
+    /**
+     * Starts to return the selected keys of an existing bucket to their state at the point.
+     *
+     * @param author present to undo only the changes that this author has made after the point (invariant U7)
+     */
+    record StartRestore(
+            BucketId bucket,
+            long point,
+            KeySelection keys,
+            boolean deleteNewer,
+            EncryptionRules rules,
+            Optional<Author> author)
+            implements HistoryCommand<Long> {
+        public StartRestore(
+                BucketId bucket, long point, KeySelection keys, boolean deleteNewer, EncryptionRules rules) {
+            this(bucket, point, keys, deleteNewer, rules, Optional.empty());
+        }
+    }
 
     /**
      * Creates a bucket, and starts to fill it with the selected objects. Until the job is done, requests for the new bucket

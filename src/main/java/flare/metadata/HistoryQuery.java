@@ -2,6 +2,7 @@ package flare.metadata;
 
 import flare.model.BlobId;
 import flare.model.BucketId;
+import flare.model.history.Author;
 import flare.model.history.BucketHistory;
 import flare.model.history.EncryptionRules;
 import flare.model.history.HistoryChange;
@@ -35,12 +36,18 @@ public sealed interface HistoryQuery<R> extends Query.History<R> {
     record FindPoint(BucketId bucket, Instant time) implements HistoryQuery<Long> {}
 
     /** Lists the changes up to the point with a sequence number below {@code below}, newest first. A page can be empty. */
-    record ListRecords(BucketId bucket, KeySelection keys, long point, long below)
+    record ListRecords(BucketId bucket, KeySelection keys, long point, long below, Optional<Author> author)
             implements HistoryQuery<RecordPage> {}
 
     /** Lists the keys that differ from their state at the point. {@code after} is empty for the first page. */
     record PreviewRestore(
-            BucketId bucket, long point, KeySelection keys, boolean deleteNewer, byte[] after, EncryptionRules rules)
+            BucketId bucket,
+            long point,
+            KeySelection keys,
+            boolean deleteNewer,
+            byte[] after,
+            EncryptionRules rules,
+            Optional<Author> author)
             implements HistoryQuery<PreviewPage> {}
 
     /** Lists the keys of a fork at the point, or of the present objects. {@code after} is empty for the first page. */

@@ -72,16 +72,27 @@ public interface Metadata {
         return false;
     }
 
+    /** Works like {@link #isLogged} for a bucket whose history records the author of each change. */
+    default boolean recordsAuthors(BucketId bucket) {
+        return false;
+    }
+
     /**
-     * Adds the cause to a command that changes a logged bucket, or whose version id has been announced. Other commands
-     * stay unchanged (invariant EV3).
+     * Adds the cause to a command if the bucket's change log or history needs it, or if the version id has been announced.
+     * Other commands stay unchanged (invariant EV3).
      */
     default <R> Command<R> withCause(Optional<Cause> cause, Command<R> command) {
-        boolean logged =
-                ChangeCommand.WithCause.bucketOf(command).filter(this::isLogged).isPresent();
-        boolean announced = cause.flatMap(Cause::announcedVersion).isPresent();
-        return (logged || announced) && cause.isPresent()
-                ? new ChangeCommand.WithCause<>(cause.get(), command)
+        Optional<BucketId> bucket = ChangeCommand.WithCause.bucketOf(command);
+        if (cause.isEmpty() || bucket.isEmpty()) {
+            return command;
+        }
+        Cause request = cause.get();
+        boolean logged = isLogged(bucket.get());
+        if (recordsAuthors(bucket.get())) {
+            return new ChangeCommand.WithCause<>(logged ? request : request.withoutRequest(), command);
+        }
+        return logged || request.announcedVersion().isPresent()
+                ? new ChangeCommand.WithCause<>(request.withoutAccessKey(), command)
                 : command;
     }
 

@@ -8,7 +8,7 @@ import java.util.Optional;
  * applies only to that bucket, and never to a new bucket with the same name (I5).
  *
  * @param authorized the bucket that was used for authorization, or empty if the name alone identifies the bucket
- * @param cause the request, which is recorded with its changes if the bucket has a change log
+ * @param cause the request, which is recorded with its changes if the bucket has a change log or a history
  * @param announcement present if the request may send the id of its new version before the commit
  * @param condition the precondition of a request that changes one of the bucket's settings
  */

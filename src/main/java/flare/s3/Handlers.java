@@ -218,7 +218,8 @@ final class Handlers {
     }
 
     private static BucketRef bucket(BucketName name, AuthorizedRequest request) {
-        return Causes.attach(request.permissions().bucket(name), request.principal(), request.head());
+        return Causes.attach(
+                request.permissions().bucket(name), request.principal(), request.accessKey(), request.head());
     }
 
     private CompletionStage<HttpResponse> handleService(ServiceRoute route, AuthorizedRequest request) {

@@ -175,7 +175,7 @@ public final class S3Endpoint implements Function<HttpRequest, CompletionStage<H
         Headers headers = Headers.of(request.getHeaders())
                 .only(name -> !CONSOLE_HEADERS.contains(name))
                 .with(GuardHeaders.RAW_TARGET, target);
-        return serve(request, headers, Router::route, new LoginAuthenticator(login.principal()));
+        return serve(request, headers, Router::route, new LoginAuthenticator(login));
     }
 
     /** Handles a call of {@link LocalClient}. It gets its own audit line, because one request can cause many calls. */

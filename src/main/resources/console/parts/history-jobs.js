@@ -1,7 +1,7 @@
 /** The progress and the results of restores, forks and purges. */
 import { html, nothing } from 'lit';
 import { count, moment, number } from '../format.js';
-import { isActive } from '../history.js';
+import { describeAuthor, isActive } from '../history.js';
 import { link } from '../routes.js';
 import { badge, bar, ifMayChange, note } from './blocks.js';
 import { keyProblems } from './key-problems.js';
@@ -34,11 +34,12 @@ function jobEntry(screen, job) {
   const { totals } = job;
   const fork = job.destination === screen.bucket ? 'Recovery' : `Fork to ${job.destination}`;
   const selection = job.key || job.prefix;
+  const author = describeAuthor(job.user, job.accessKey);
   return html`<div class="stack">
     <div class="history-job">
       <div>
         <h2>${{ restore: 'Restore', purge: 'Purge', fork }[job.kind]} ${STATES[job.state]}</h2>
-        <p class="muted">Started ${moment(job.started)}${selection ? html` for <bdi class="key mono">${selection}</bdi>` : nothing}</p>
+        <p class="muted">Started ${moment(job.started)}${selection ? html` for <bdi class="key mono">${selection}</bdi>` : nothing}${author && `, only the changes ${author}`}</p>
         <p role="status">${summary(job)}</p>
       </div>
       ${actions(screen, job)}

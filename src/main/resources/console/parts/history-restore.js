@@ -1,6 +1,6 @@
 import { html, nothing } from 'lit';
 import { count, number, sentence, size } from '../format.js';
-import { getHistory, postHistory } from '../history.js';
+import { describeAuthor, getHistory, postHistory } from '../history.js';
 import { badge, ifMayChange, note, waiting } from './blocks.js';
 import { Dialog } from './dialog.js';
 import { describeScope, ForkDialog } from './history-dialogs.js';
@@ -10,8 +10,15 @@ const ACTIONS = {
   revert: badge('Revert', 'warn'),
   delete: badge('Delete', 'bad'),
   keep: badge('Keep'),
+  skip: badge('Skip', 'warn'),
   reject: badge('Reject', 'bad'),
 };
+
+/**
+ * Returns a text for comparing two previews. It omits the sizes of skipped keys, which other users may still be writing.
+ * @param {import('../history.js').Preview | undefined} preview
+ */
+const effectsOf = (preview) => JSON.stringify([preview?.totals, preview?.keys.map((each) => (each.action === 'skip' ? each.key : each))]);
 
 /** Previews a restore. Resolves with true after starting the restore or a fork. @extends {Dialog<boolean>} */
 export class RestoreDialog extends Dialog {
@@ -23,6 +30,8 @@ export class RestoreDialog extends Dialog {
   scope = { bucket: '' };
   /** The selection that the user can choose instead. @type {import('../history.js').Scope | undefined} */
   widerScope = undefined;
+  /** @type {import('../history.js').Author} */
+  author = {};
   /** @type {import('../history.js').Moment} */
   moment = {};
   /** The moment in words. */
@@ -41,7 +50,7 @@ export class RestoreDialog extends Dialog {
 
   async load() {
     this.preview = undefined;
-    const query = { ...this.scope, ...this.moment, 'delete-newer': this.deleteNewer };
+    const query = { ...this.scope, ...this.author, ...this.moment, 'delete-newer': this.deleteNewer };
     await this.prepare(async (signal) => ({ preview: await getHistory('preview', query, signal) }));
   }
 
@@ -66,18 +75,24 @@ export class RestoreDialog extends Dialog {
       this.deleteNewer = !this.deleteNewer;
       void this.load();
     };
+    const author = describeAuthor(this.author.user, this.author['access-key']);
     return html`<dl class="facts"><dt>Objects</dt><dd>${describeScope(this.scope)}
-      ${this.widerScope ? html`<br /><button type="button" class="link" @click=${this.widen}>Include all other objects${this.widerScope.prefix ? ` in ${this.widerScope.prefix}` : ''}</button>` : nothing}</dd><dt>Moment</dt><dd>${this.when}</dd></dl>
+      ${this.widerScope ? html`<br /><button type="button" class="link" @click=${this.widen}>Include all other objects${this.widerScope.prefix ? ` in ${this.widerScope.prefix}` : ''}</button>` : nothing}</dd><dt>Moment</dt><dd>${this.when}</dd>
+      ${author ? html`<dt>Changes</dt><dd class="key">Only those ${author}</dd>` : nothing}</dl>
       ${this.warning ? note(this.warning, 'warn') : nothing}
-      <label class="choice" ?hidden=${this.recovers}><input type="checkbox" .checked=${this.deleteNewer} @change=${toggle} />Delete objects that were created later</label>
+      <label class="choice" ?hidden=${this.recovers}><input type="checkbox" .checked=${this.deleteNewer} @change=${toggle} />Delete objects that were created later${author && ` ${author}`}</label>
       ${this.preview ? this.effects(this.preview) : this.failure ? nothing : waiting()}
-      ${ifMayChange(html`<p>${this.recovers ? 'To use another name,' : 'Stop applications that write these objects before you restore. To leave the bucket as it is,'}
-        <button type="button" class="link" @click=${this.fork}>fork into a new bucket</button>.</p>`)}`;
+      ${
+        author
+          ? nothing
+          : ifMayChange(html`<p>${this.recovers ? 'To use another name,' : 'Stop applications that write these objects before you restore. To leave the bucket as it is,'}
+        <button type="button" class="link" @click=${this.fork}>fork into a new bucket</button>.</p>`)
+      }`;
   }
 
   /** @param {import('../history.js').Preview} preview */
   effects({ totals, keys, warnings }) {
-    const all = this.changed + totals.kept + totals.rejected;
+    const all = this.changed + totals.kept + totals.skipped + totals.rejected;
     const summary = [
       this.changed === 0 && 'There is nothing to restore for this moment.',
       totals.recovered > 0 && `${count(totals.recovered, 'deleted object comes', 'deleted objects come')} back.`,
@@ -110,13 +125,14 @@ export class RestoreDialog extends Dialog {
 
   async act() {
     const shown = this.preview;
-    this.preview = await getHistory('preview', { ...this.scope, point: shown?.point, 'delete-newer': this.deleteNewer }, this.signal);
-    if (JSON.stringify([this.preview?.totals, this.preview?.keys]) !== JSON.stringify([shown?.totals, shown?.keys])) {
+    const query = { ...this.scope, ...this.author, point: shown?.point, 'delete-newer': this.deleteNewer };
+    this.preview = await getHistory('preview', query, this.signal);
+    if (effectsOf(this.preview) !== effectsOf(shown)) {
       throw new Error(
         'The bucket has changed since the preview, so nothing was restored. Check the new preview, or stop the applications that write',
       );
     }
-    await postHistory('restore', { ...this.scope, point: this.preview?.point, 'delete-newer': this.deleteNewer });
+    await postHistory('restore', query);
     return true;
   }
 }

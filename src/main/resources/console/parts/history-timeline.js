@@ -16,10 +16,10 @@ const SEVERITIES = { deleted: 'bad', 'version-deleted': 'bad', overwritten: 'war
 export const describeChange = (group) =>
   `${group.incomplete ? 'At least ' : ''}${group.change === 'version-deleted' ? `${count(group.count, 'version')} deleted` : `${count(group.count, 'object')} ${group.change}`}`;
 
-/** @param {Change[]} groups @param {(group: Change) => void} onChoose @param {(prefix: string) => string} linkTo */
+/** @param {Change[]} groups @param {(group: Change) => void} onChoose @param {(query: Record<string, string>) => string} linkTo */
 export function timeline(groups, onChoose, linkTo) {
   const largest = Math.max(...groups.map((group) => group.count));
-  return html`<ol class="timeline">${keyedList(groups, ['pointBefore', 'change', 'source'], (group) => {
+  return html`<ol class="timeline">${keyedList(groups, ['pointBefore', 'change', 'source', 'user', 'accessKey'], (group) => {
     const severity = SEVERITIES[group.change] ?? '';
     const seconds = (Date.parse(group.last) - Date.parse(group.first)) / 1000;
     const details = [
@@ -30,8 +30,14 @@ export function timeline(groups, onChoose, linkTo) {
     return html`<li class="${severity} ${severity === 'bad' && group.count >= MASS_DELETION ? 'mass' : ''}">
       <time datetime=${group.first}>${moment(group.first)}</time>
       <div>${badge(describeChange(group), severity)} <span class="muted small">${details.filter(Boolean).join(', ')}</span>
+        ${
+          group.user
+            ? html`<div class="muted small key">by <a title="Show only this user’s changes" href=${linkTo({ user: group.user })}>${group.user}</a>
+          ${group.accessKey ? html`with the access key <a title="Show only the changes with this access key" href=${linkTo({ 'access-key': group.accessKey })}>${group.accessKey}</a>` : nothing}</div>`
+            : nothing
+        }
         ${bar(group.count, largest, 'Compared with the largest group')}</div>
-      <div>${group.key === '' ? html`<span class="muted">Various keys</span>` : html`<a class="key" dir="auto" title="Show only keys that begin with this" href=${linkTo(group.key)}>${group.key}</a>${group.count > 1 ? '…' : nothing}`}</div>
+      <div>${group.key === '' ? html`<span class="muted">Various keys</span>` : html`<a class="key" dir="auto" title="Show only keys that begin with this" href=${linkTo({ prefix: group.key })}>${group.key}</a>${group.count > 1 ? '…' : nothing}`}</div>
       <button class="button" @click=${() => onChoose(group)}>Restore to before<span class="sr-only"> ${describeChange(group)}, ${moment(group.first)}</span></button>
     </li>`;
   })}</ol>`;

@@ -13,14 +13,14 @@ import { icon } from '../parts/icon.js';
 import { Poll, Screen } from '../parts/part.js';
 import { go, link } from '../routes.js';
 
-/** @import { Change, History, Job, Scope } from '../history.js' */
+/** @import { Author, Change, History, Job, Scope } from '../history.js' */
 
 const ACTIVE_POLL_SECONDS = 0.5;
 const IDLE_POLL_SECONDS = 5;
 /** The timeline reloads rarely, because the server may read millions of records for one page. */
 const CHANGES_POLL_SECONDS = 300;
 
-/** Shows a bucket's history. The URL parameter "id" selects a deleted bucket, and "prefix", "group" and "page" select the changes. */
+/** Shows a bucket's history. The URL parameter "id" selects a deleted bucket, and "prefix", "user", "access-key", "group" and "page" select the changes. */
 class HistoryScreen extends Screen {
   /** @type {Poll<{ all: History[], history?: History, jobs: Job[] }>} */
   status = new Poll(this, (signal) => this.loadStatus(signal), IDLE_POLL_SECONDS);
@@ -42,6 +42,11 @@ class HistoryScreen extends Screen {
   /** @returns {Scope} */
   get scope() {
     return { bucket: this.bucket, id: this.status.value?.history?.id, prefix: this.route.query.prefix };
+  }
+
+  /** @returns {Author} */
+  get author() {
+    return { user: this.route.query.user, 'access-key': this.route.query['access-key'] };
   }
 
   /** @param {Map<string, any>} changed */
@@ -76,7 +81,7 @@ class HistoryScreen extends Screen {
   /** @param {AbortSignal} signal */
   loadChanges(signal) {
     const { group, page } = this.route.query;
-    return !this.history || me().viewOnly ? undefined : getHistory('changes', { ...this.scope, group, next: page }, signal);
+    return !this.history || me().viewOnly ? undefined : getHistory('changes', { ...this.scope, ...this.author, group, next: page }, signal);
   }
 
   /** Shows the result of a dialog's action at the top of the page. @param {Promise<boolean | undefined>} dialog */
@@ -89,7 +94,9 @@ class HistoryScreen extends Screen {
 
   /** @param {Partial<RestoreDialog>} values */
   restore(values) {
-    void this.refreshAfter(new RestoreDialog().ask({ scope: this.scope, recovers: Boolean(this.history?.deleted), ...values }));
+    void this.refreshAfter(
+      new RestoreDialog().ask({ scope: this.scope, author: this.author, recovers: Boolean(this.history?.deleted), ...values }),
+    );
   }
 
   /** @param {Change} group */
@@ -116,6 +123,7 @@ class HistoryScreen extends Screen {
     this.restore({
       heading: 'Undo the restore',
       scope: { ...this.scope, prefix: job.prefix, key: job.key },
+      author: {},
       moment: { point: job.id },
       when: `Before the restore of ${zonedMoment(job.started)}`,
       warning: 'This also undoes the changes that were made after the restore.',
@@ -208,11 +216,14 @@ class HistoryScreen extends Screen {
   }
 
   controls() {
-    const { prefix = '', group } = this.route.query;
+    const { group } = this.route.query;
+    const filter = (/** @type {string} */ name, /** @type {string} */ label, /** @type {string} */ placeholder) =>
+      html`<label class="field"><span>${label}</span>
+        <input type="search" placeholder=${placeholder} autocapitalize="none" .value=${this.route.query[name] ?? ''}
+          @change=${(/** @type {any} */ event) => go(this.to({ [name]: event.target.value }))} /></label>`;
     return html`<header class="timeline-controls">
-      <label class="field"><span>Only keys that begin with</span>
-        <input type="search" placeholder="All keys" autocapitalize="none" .value=${prefix}
-          @change=${(/** @type {any} */ event) => go(this.to({ prefix: event.target.value }))} /></label>
+      ${filter('prefix', 'Only keys that begin with', 'All keys')} ${filter('user', 'Only changes by', 'All users')}
+      ${this.author['access-key'] ? filter('access-key', 'Only with the access key', 'All access keys') : nothing}
       <label class="choice"><input type="checkbox" .checked=${group === 'none'} @change=${() => go(this.to({ group: group ? '' : 'none' }))} />Show each change</label>
       <form class="actions" @submit=${this.restoreAt}>
         <label class="field"><span>Restore to a time (${TIME_ZONE})</span>
@@ -228,7 +239,7 @@ class HistoryScreen extends Screen {
     }
     const { changes, next } = this.changes.value;
     const choose = (/** @type {Change} */ group) => this.restoreBefore(group);
-    const linkTo = (/** @type {string} */ prefix) => this.to({ prefix });
+    const linkTo = (/** @type {Record<string, string>} */ query) => this.to(query);
     const hasMore = typeof next === 'number';
     const hint = hasMore ? 'Go to the older changes to continue the search.' : 'Uploads and deletions of these keys appear here.';
     return html`${changes.length > 0 ? timeline(changes, choose, linkTo) : empty('work', 'No changes found', hint)}

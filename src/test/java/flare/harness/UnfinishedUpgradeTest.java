@@ -59,6 +59,19 @@ class UnfinishedUpgradeTest {
     }
 
     @Test
+    void refusesToSelectChangesByUser() throws Exception {
+        send("PUT", "/authors", "", Map.of());
+        assertThat(run("history enable authors --keep 1d")).startsWith("0");
+        assertThat(send("PUT", "/authors/a", "text", Map.of())).startsWith("200");
+
+        assertThat(run("history list authors")).containsPattern("created .* client ");
+        assertThat(run("history list authors --user root")).startsWith("1").contains(REMEDY);
+        assertThat(run("history restore authors --at now --user root"))
+                .startsWith("1")
+                .contains(REMEDY);
+    }
+
+    @Test
     void refusesARenameThatWouldKeepABlockedGrant() throws Exception {
         send("PUT", "/shared", "", Map.of("x-amz-object-ownership", "ObjectWriter"));
         send("DELETE", "/shared?publicAccessBlock", "", Map.of());

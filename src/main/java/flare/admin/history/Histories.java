@@ -4,6 +4,7 @@ import flare.admin.MetadataReader;
 import flare.admin.json.history.JobStatus;
 import flare.metadata.Command;
 import flare.metadata.CommitLimit;
+import flare.metadata.FeatureLevel;
 import flare.metadata.HistoryQuery;
 import flare.metadata.Query;
 import flare.model.BucketId;
@@ -49,6 +50,17 @@ final class Histories {
     /** Returns the log time, or the clock's time if the log has been idle. */
     Instant now() {
         return Collections.max(List.of(clock.instant(), read(new Query.GetTime())));
+    }
+
+    /** Rejects a request for an author's changes while the cluster does not record authors. */
+    void requireLevel(HistoryRequest request) {
+        if (request.author().isPresent()
+                && read(new Query.GetCluster()).orElseThrow().featureLevel() < FeatureLevel.HISTORY_AUTHORS) {
+            throw new FlareException(
+                    Fault.CONFLICT,
+                    "History records users and access keys only from feature level " + FeatureLevel.HISTORY_AUTHORS
+                            + ". " + FeatureLevel.HOW_TO_RAISE);
+        }
     }
 
     /** Returns the histories that have the request's name and id, newest first. */

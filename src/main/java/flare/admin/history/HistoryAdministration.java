@@ -134,12 +134,13 @@ public final class HistoryAdministration {
 
     /** Lists the changes up to the request's moment, or all changes. */
     public Timeline timeline(HistoryRequest request, TimelineReader.Options options) {
+        histories.requireLevel(request);
         Histories.Located end = request.hasMoment()
                 ? histories.locate(request)
                 : new Histories.Located(histories.enabled(request).get(0), Long.MAX_VALUE);
         return new TimelineReader(end.history(), options)
-                .read(below -> histories.read(
-                        new HistoryQuery.ListRecords(end.history().id(), request.keys(), end.point(), below)));
+                .read(below -> histories.read(new HistoryQuery.ListRecords(
+                        end.history().id(), request.keys(), end.point(), below, request.author())));
     }
 
     private BucketId configuredBucket(HistoryRequest request) {

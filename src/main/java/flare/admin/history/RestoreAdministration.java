@@ -15,13 +15,16 @@ import flare.model.BucketLock;
 import flare.model.BucketName;
 import flare.model.Fault;
 import flare.model.FlareException;
+import flare.model.history.Author;
 import flare.model.history.BucketHistory;
 import flare.model.history.EncryptionRules;
 import flare.model.history.HistoryJob;
+import flare.model.history.KeySelection;
 import flare.model.history.RestoreAction;
 import flare.model.history.RestoreTotals;
 import flare.model.history.RestoredKey;
 import flare.model.text.Plurals;
+import flare.model.user.AccessKeyText;
 import flare.util.Labels;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -39,8 +42,8 @@ import org.slf4j.LoggerFactory;
 public final class RestoreAdministration {
     private static final Logger LOG = LoggerFactory.getLogger(RestoreAdministration.class);
 
-    /** A preview first lists the rejected keys, and then the actions that change existing objects. */
-    private static final List<String> ACTION_ORDER = List.of("reject", "delete", "revert", "recover", "keep");
+    /** A preview first lists the rejected and skipped keys, and then the actions that change existing objects. */
+    private static final List<String> ACTION_ORDER = List.of("reject", "skip", "delete", "revert", "recover", "keep");
 
     private final Histories histories;
     private final ReadabilityCheck readability;
@@ -59,15 +62,16 @@ public final class RestoreAdministration {
 
     /** Counts the changes that a restore would make now, and lists up to {@code limit} of the keys. */
     public RestorePreview preview(HistoryRequest request, Options options, int limit) {
-        Histories.Located at = histories.locate(request);
+        Histories.Located at = locate(request);
         BucketHistory history = at.history();
         RestoreTotals totals = RestoreTotals.NONE;
         List<RestorePreview.Key> keys = new ArrayList<>();
         for (var pages = previewPages(at, request, options).iterator(); pages.hasNext(); ) {
             for (RestoredKey key : rejectUnreadable(pages.next())) {
                 totals = totals.plus(key);
-                // The rejected keys need attention, so they are listed even if the other keys fill the list.
-                if (keys.size() < limit || (key.action() == RestoreAction.REJECT && totals.rejected() <= limit)) {
+                // These keys need attention, so they are listed even if the other keys fill the list.
+                boolean leftOut = key.action() == RestoreAction.REJECT || key.action() == RestoreAction.SKIP;
+                if (keys.size() < limit || (leftOut && totals.rejected() + totals.skipped() <= limit)) {
                     keys.add(new RestorePreview.Key(key.key(), Labels.of(key.action()), key.size()));
                 }
             }
@@ -82,6 +86,38 @@ public final class RestoreAdministration {
                 totals,
                 keys.subList(0, Math.min(limit, keys.size())),
                 warnings(history, totals));
+    }
+
+    private Histories.Located locate(HistoryRequest request) {
+        histories.requireLevel(request);
+        Histories.Located at = histories.locate(request);
+        request.author().ifPresent(author -> requireRestorable(at.history(), author));
+        return at;
+    }
+
+    /** Rejects an author without any changes, because a mistyped name would otherwise look like a successful restore. */
+    private void requireRestorable(BucketHistory history, Author author) {
+        if (history.deleted().isPresent()) {
+            throw new FlareException(
+                    Fault.CONFLICT,
+                    "Bucket " + history.name() + " was deleted. Recover it without a user or an access key");
+        }
+        for (Optional<Long> below = Optional.of(Long.MAX_VALUE); below.isPresent(); ) {
+            HistoryQuery.RecordPage page = histories.read(new HistoryQuery.ListRecords(
+                    history.id(), KeySelection.ALL, Long.MAX_VALUE, below.get(), Optional.of(author)));
+            if (!page.changes().isEmpty()) {
+                return;
+            }
+            below = page.next();
+        }
+        throw new FlareException(
+                Fault.INVALID_ARGUMENT,
+                "The history of bucket " + history.name() + " has no changes"
+                        + (author.user().isEmpty() ? "" : " by the user " + author.user())
+                        + (author.accessKey().isEmpty()
+                                ? ""
+                                : " with the access key " + AccessKeyText.redact(author.accessKey()))
+                        + ". The list of changes shows the recorded users and access keys");
     }
 
     private List<RestoredKey> rejectUnreadable(HistoryQuery.PreviewPage page) {
@@ -103,7 +139,13 @@ public final class RestoreAdministration {
     private Function<byte[], HistoryQuery<HistoryQuery.PreviewPage>> previewQuery(
             Histories.Located at, HistoryRequest request, Options options) {
         return after -> new HistoryQuery.PreviewRestore(
-                at.history().id(), at.point(), request.keys(), options.deleteNewer(), after, rules(options));
+                at.history().id(),
+                at.point(),
+                request.keys(),
+                options.deleteNewer(),
+                after,
+                rules(options),
+                request.author());
     }
 
     private Stream<HistoryQuery.PreviewPage> readPages(Function<byte[], HistoryQuery<HistoryQuery.PreviewPage>> query) {
@@ -117,12 +159,14 @@ public final class RestoreAdministration {
 
     /** Restores the keys in place, or recreates the bucket if it was deleted. */
     public JobStatus restore(HistoryRequest request, Options options) {
-        Histories.Located at = histories.locate(request);
+        Histories.Located at = locate(request);
         BucketId id = at.history().id();
         if (at.history().deleted().isEmpty()) {
             EncryptionRules rules = rulesForLevel(rules(options), previewQuery(at, request, options));
             return start(
-                    id, new HistoryCommand.StartRestore(id, at.point(), request.keys(), options.deleteNewer(), rules));
+                    id,
+                    new HistoryCommand.StartRestore(
+                            id, at.point(), request.keys(), options.deleteNewer(), rules, request.author()));
         }
         if (histories.read(new Query.FindBucket(request.bucket())).isPresent()) {
             throw new FlareException(Fault.CONFLICT, nameTaken(request.bucket()));
@@ -256,6 +300,10 @@ public final class RestoreAdministration {
                     Plurals.count(totals.rejected(), "object")
                             + " will be rejected, because the data cannot be read, the encryption key is disabled, or the bucket no"
                             + " longer allows the encryption. In the last case, use 'flare history restore --ignore-encryption-rules'.");
+        }
+        if (totals.skipped() > 0) {
+            warnings.add(Plurals.count(totals.skipped(), "object")
+                    + " will be skipped because of later changes by someone else, or too many changes to check.");
         }
         if (totals.restricted() > 0) {
             warnings.add(Plurals.count(totals.restricted(), "object")

@@ -3,6 +3,7 @@ package flare.admin.history;
 import flare.admin.json.history.HistoryStatus;
 import flare.admin.json.history.Timeline;
 import flare.metadata.HistoryQuery;
+import flare.model.history.Author;
 import flare.model.history.BucketHistory;
 import flare.model.history.HistoryChange;
 import flare.util.Labels;
@@ -23,7 +24,7 @@ public final class TimelineReader {
 
     private static final int MAX_RECORDS = 2_000_000;
 
-    /** Decides whether a change belongs to the group of the next later change of its kind. */
+    /** Decides whether a change belongs to the group of the next later change of its kind and author. */
     public interface Grouping {
         Grouping NONE = (earlier, later) -> false;
         Grouping BURSTS = (earlier, later) -> earlier.plus(BURST_GAP).isAfter(later);
@@ -39,7 +40,7 @@ public final class TimelineReader {
     /** @param below the sequence number to continue below */
     public record Options(Grouping grouping, int limit, long below) {}
 
-    private record Category(HistoryChange.Kind kind, HistoryChange.Source source) {}
+    private record Category(HistoryChange.Kind kind, HistoryChange.Source source, Optional<Author> author) {}
 
     private static final class Group {
         private final HistoryChange last;
@@ -93,7 +94,7 @@ public final class TimelineReader {
 
     /** Returns false if the change needs another group, and the limit is reached. */
     private boolean add(HistoryChange change) {
-        Category category = new Category(change.kind(), change.source());
+        Category category = new Category(change.kind(), change.source(), change.author());
         Group group = open.get(category);
         if (group == null || !joins(change.moment().time(), group)) {
             if (groups.size() == options.limit()) {
@@ -119,6 +120,12 @@ public final class TimelineReader {
                         .map(group -> new Timeline.Group(
                                 Labels.of(group.first.kind()),
                                 Labels.of(group.first.source()),
+                                group.first.author().map(Author::user).orElse(null),
+                                group.first
+                                        .author()
+                                        .map(Author::accessKey)
+                                        .filter(key -> !key.isEmpty())
+                                        .orElse(null),
                                 group.count,
                                 group.bytes,
                                 group.prefix,

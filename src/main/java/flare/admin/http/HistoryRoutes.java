@@ -13,10 +13,12 @@ import flare.model.BucketId;
 import flare.model.BucketName;
 import flare.model.Fault;
 import flare.model.FlareException;
+import flare.model.history.Author;
 import flare.model.history.KeySelection;
 import flare.model.text.Durations;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
@@ -33,6 +35,8 @@ import org.apache.pekko.http.javadsl.server.Route;
 final class HistoryRoutes extends AdminRoutes {
     private static final String PATH = "/admin/history";
     private static final String IGNORE_RULES = "ignore-encryption-rules";
+    private static final String USER = "user";
+    private static final String ACCESS_KEY = "access-key";
     private static final long DEFAULT_GROUPS = 50;
     private static final long DEFAULT_KEYS = 100;
     private static final long MAX_LIMIT = 10_000;
@@ -109,7 +113,7 @@ final class HistoryRoutes extends AdminRoutes {
                         "group", HistoryRoutes::parseGrouping, "burst, none or a duration such as 1m")
                 .orElse(TimelineReader.Grouping.BURSTS);
         return histories.timeline(
-                request(query, "until", "key", "prefix", "group", "limit", "next"),
+                request(query, "until", "key", "prefix", USER, ACCESS_KEY, "group", "limit", "next"),
                 new TimelineReader.Options(
                         grouping,
                         limit(query, DEFAULT_GROUPS),
@@ -118,14 +122,15 @@ final class HistoryRoutes extends AdminRoutes {
 
     private RestorePreview preview(QueryParameters query) {
         return restores.preview(
-                request(query, "at", "point", "key", "prefix", "delete-newer", IGNORE_RULES, "limit"),
+                request(query, "at", "point", "key", "prefix", USER, ACCESS_KEY, "delete-newer", IGNORE_RULES, "limit"),
                 options(query),
                 limit(query, DEFAULT_KEYS));
     }
 
     private JobStatus restore(QueryParameters query) {
         return restores.restore(
-                request(query, "at", "point", "key", "prefix", "delete-newer", IGNORE_RULES), options(query));
+                request(query, "at", "point", "key", "prefix", USER, ACCESS_KEY, "delete-newer", IGNORE_RULES),
+                options(query));
     }
 
     private JobStatus fork(QueryParameters query) {
@@ -172,6 +177,21 @@ final class HistoryRoutes extends AdminRoutes {
                 query.get("key")
                         .map(KeySelection::key)
                         .or(() -> query.get("prefix").map(KeySelection::prefix))
-                        .orElse(KeySelection.ALL));
+                        .orElse(KeySelection.ALL),
+                author(query));
+    }
+
+    private static Optional<Author> author(QueryParameters query) {
+        Optional<String> user = query.get(USER);
+        Optional<String> accessKey = query.get(ACCESS_KEY);
+        // An unset shell variable must not select the changes of all users.
+        if (user.filter(String::isEmpty)
+                .or(() -> accessKey.filter(String::isEmpty))
+                .isPresent()) {
+            throw new FlareException(
+                    Fault.INVALID_ARGUMENT,
+                    "The user or access key is empty. Omit it to select the changes of all users");
+        }
+        return user.or(() -> accessKey).map(any -> new Author(user.orElse(""), accessKey.orElse("")));
     }
 }

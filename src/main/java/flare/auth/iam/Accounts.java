@@ -21,6 +21,16 @@ public interface Accounts {
             this(principal, secret, disabledReason, Optional.empty());
         }
 
+        /** Returns the key that signed a request, or the parent key of a session. A web identity has neither. */
+        public Optional<AccessKeyId> permanentKey(AccessKeyId signedWith) {
+            if (session.isEmpty()) {
+                return Optional.of(signedWith);
+            }
+            return session.get().claims().parent() instanceof SessionClaims.ParentKey parent
+                    ? Optional.of(parent.accessKey())
+                    : Optional.empty();
+        }
+
         /**
          * Returns the principal, or throws {@link FlareException} with UNKNOWN_ACCESS_KEY if the key is disabled. Call
          * this only after verifying the secret key, because the error message reveals why the access key is disabled.

@@ -58,6 +58,10 @@ public final class Login {
         return credentials().map(known -> new Signer(known.accessKey(), known.secret(), region));
     }
 
+    public Optional<AccessKeyId> accessKey() {
+        return credentials().map(Credentials::accessKey);
+    }
+
     public Principal principal() {
         return principal;
     }

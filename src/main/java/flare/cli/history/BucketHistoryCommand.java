@@ -33,6 +33,7 @@ import picocli.CommandLine.Parameters;
             "  flare history list photos",
             "  flare history restore photos --at '10m ago' --dry-run",
             "  flare history restore photos --at '2027-01-31 14:05' --prefix 2026/",
+            "  flare history restore photos --at '1h ago' --user ann",
             "  flare history purge photos --key customers/42.json --yes"
         })
 public final class BucketHistoryCommand extends CommandGroup {
@@ -94,11 +95,12 @@ public final class BucketHistoryCommand extends CommandGroup {
             name = "list",
             description = {
                 "List a bucket's changes, newest first.",
-                "Similar changes in quick succession share a line, which shows when they began."
+                "One user's similar changes in quick succession share a line, which shows when they began."
             })
     void list(
             @Mixin BucketOptions bucket,
             @Mixin KeyOptions keys,
+            @Mixin AuthorOptions author,
             @Option(names = "--until", paramLabel = "TIME", description = "Omit later changes.") @Nullable String until,
             @Option(
                             names = "--group",
@@ -111,12 +113,12 @@ public final class BucketHistoryCommand extends CommandGroup {
                     Long limit,
             @Option(names = "--next", paramLabel = "N", description = "Continue an earlier listing.") @Nullable
                     Long next) {
-        Timeline timeline = keys.addTo(bucket.call("/changes"))
+        Timeline timeline = author.addTo(keys.addTo(bucket.call("/changes")))
                 .withTime("until", until)
                 .with("group", group == null && keys.key != null ? "none" : group)
                 .with("limit", limit)
                 .with("next", next)
-                .print("GET", Timeline.class, HistoryText::printTimeline);
+                .print("GET", Timeline.class, (page, out) -> HistoryText.printTimeline(page, author.format(), out));
         bucket.server.printText(out -> printOthers(
                 new HistoryCall(bucket.server, "").with("bucket", bucket.name).fetch("GET", HistoryList.class),
                 timeline.history().id(),
@@ -127,12 +129,14 @@ public final class BucketHistoryCommand extends CommandGroup {
             name = "restore",
             description = {
                 "Return a bucket, a prefix or a key to an earlier moment.",
-                "Also recovers a deleted bucket. Stop the applications that write to the bucket first. A restore can be undone."
+                "Also recovers a deleted bucket. Stop the applications that write to the bucket first. A restore can be undone.",
+                "With --user or --access-key, it undoes only those changes, and skips the keys that someone else changed later."
             })
     int restore(
             @Mixin BucketOptions bucket,
             @Mixin MomentOptions moment,
             @Mixin KeyOptions keys,
+            @Mixin AuthorOptions author,
             @Mixin EncryptionOption encryption,
             @Mixin JobWaiter waiter,
             @Option(
@@ -154,7 +158,8 @@ public final class BucketHistoryCommand extends CommandGroup {
         if (limit != null && !dryRun) {
             throw new CommandFailedException(ExitCode.USAGE, "--limit applies only to --dry-run.");
         }
-        HistoryCall call = moment.addTo(keys.addTo(encryption.addTo(bucket.call(dryRun ? "/preview" : "/restore"))))
+        HistoryCall call = moment.addTo(
+                        author.addTo(keys.addTo(encryption.addTo(bucket.call(dryRun ? "/preview" : "/restore")))))
                 .with("delete-newer", deleteNewer);
         if (dryRun) {
             RestorePreview preview =

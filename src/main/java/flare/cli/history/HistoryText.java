@@ -85,7 +85,8 @@ final class HistoryText {
         }
     }
 
-    static void printTimeline(Timeline timeline, PrintWriter out) {
+    /** @param author the options that have selected a user or an access key, or an empty string */
+    static void printTimeline(Timeline timeline, String author, PrintWriter out) {
         HistoryStatus history = timeline.history();
         if (history.deleted() != null) {
             out.println("Bucket " + history.bucket() + " was deleted at " + TimeText.local(history.deleted()) + ".");
@@ -96,11 +97,14 @@ final class HistoryText {
         } else {
             Text.table(
                     out,
-                    List.of("BEGAN", "LASTED", "CHANGE", "COUNT", "SIZE", "BY", "POINT BEFORE", "KEYS"),
+                    List.of("BEGAN", "LASTED", "CHANGE", "COUNT", "SIZE", "BY", "ACCESS KEY", "POINT BEFORE", "KEYS"),
                     timeline.changes(),
                     HistoryText::row);
-            out.println("To undo a line and everything after it: flare history restore " + history.bucket()
-                    + " --point POINT --dry-run");
+            out.println("To undo a line and " + (author.isEmpty() ? "everything" : "this user's changes")
+                    + " after it: flare history restore " + history.bucket() + author + " --point POINT --dry-run");
+            if (author.isEmpty() && timeline.changes().stream().anyMatch(group -> group.user() != null)) {
+                out.println("To undo only one user's changes, add --user NAME or --access-key KEY.");
+            }
         }
         if (timeline.changes().stream().anyMatch(group -> group.change().equals("version-deleted"))) {
             out.println("To get a deleted version back, restore its --key to a moment when that version was current.");
@@ -119,7 +123,8 @@ final class HistoryText {
                 group.change(),
                 Long.toString(group.count()),
                 Text.bytes(group.bytes()),
-                group.source(),
+                Text.printable(Objects.requireNonNullElse(group.user(), group.source())),
+                Objects.requireNonNullElse(group.accessKey(), "-"),
                 Long.toString(group.pointBefore()),
                 Text.printable(group.key()) + (group.count() == 1 ? "" : "*"));
     }
@@ -137,6 +142,7 @@ final class HistoryText {
                 + totals.reverted()
                 + totals.deleted()
                 + totals.kept()
+                + totals.skipped()
                 + totals.rejected()
                 - preview.keys().size();
         if (more > 0) {
@@ -165,9 +171,11 @@ final class HistoryText {
                         job.kind().equals("purge")
                                 ? "-"
                                 : Text.printable(
-                                        job.key() != null
-                                                ? job.key()
-                                                : Objects.requireNonNullElse(job.prefix(), "") + "*"),
+                                                job.key() != null
+                                                        ? job.key()
+                                                        : Objects.requireNonNullElse(job.prefix(), "") + "*")
+                                        + option("--user", job.user())
+                                        + option("--access-key", job.accessKey()),
                         summarize(job)));
     }
 

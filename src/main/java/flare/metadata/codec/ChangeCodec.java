@@ -75,6 +75,7 @@ public final class ChangeCodec {
     public static CauseValue encode(Cause cause) {
         return CauseValue.newBuilder()
                 .setUser(cause.user())
+                .setAccessKey(cause.accessKey())
                 .setAddress(cause.address())
                 .setRequestId(cause.requestId())
                 .setOperation(cause.operation())
@@ -87,6 +88,7 @@ public final class ChangeCodec {
     static Cause decode(CauseValue cause) {
         return new Cause(
                 cause.getUser(),
+                cause.getAccessKey(),
                 cause.getAddress(),
                 cause.getRequestId(),
                 cause.getOperation(),

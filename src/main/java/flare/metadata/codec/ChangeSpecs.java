@@ -7,6 +7,7 @@ import flare.metadata.codec.CommandSpec.Trait;
 import flare.metadata.wire.Operation;
 import flare.metadata.wire.SetFeedOrder;
 import flare.metadata.wire.WithCauseOrder;
+import flare.model.Cause;
 import flare.model.Fault;
 import flare.model.FlareException;
 import flare.model.VersionAnnouncement;
@@ -56,11 +57,14 @@ final class ChangeSpecs {
         var type = (Class<ChangeCommand.WithCause<Object>>) (Class<?>) ChangeCommand.WithCause.class;
         return CommandSpec.of(type, Operation::getWithCause, ChangeSpecs::write, ChangeSpecs::read)
                 .since(with -> Math.max(
-                        with.cause().announcedVersion().isPresent()
-                                ? VersionAnnouncement.FEATURE_LEVEL
-                                : FeatureLevel.BASELINE,
-                        CommandSpecs.of(with.command()).level(with.command())))
+                        levelOf(with.cause()), CommandSpecs.of(with.command()).level(with.command())))
                 .checked(ChangeSpecs::check);
+    }
+
+    private static int levelOf(Cause cause) {
+        return Math.max(
+                cause.announcedVersion().isPresent() ? VersionAnnouncement.FEATURE_LEVEL : FeatureLevel.BASELINE,
+                cause.accessKey().isEmpty() ? FeatureLevel.BASELINE : FeatureLevel.HISTORY_AUTHORS);
     }
 
     private static WithCauseOrder write(ChangeCommand.WithCause<?> with) {

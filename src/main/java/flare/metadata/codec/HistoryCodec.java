@@ -1,9 +1,11 @@
 package flare.metadata.codec;
 
+import flare.metadata.wire.AuthorValue;
 import flare.metadata.wire.HistoryJobRowOrBuilder;
 import flare.metadata.wire.KeySelectionValue;
 import flare.metadata.wire.RestoreTotalsValue;
 import flare.model.BucketName;
+import flare.model.history.Author;
 import flare.model.history.EncryptionRules;
 import flare.model.history.HistoryJob;
 import flare.model.history.KeySelection;
@@ -24,6 +26,20 @@ public final class HistoryCodec {
 
     public static KeySelection decode(KeySelectionValue keys) {
         return new KeySelection(keys.getText(), keys.getExact());
+    }
+
+    public static AuthorValue encode(Author author) {
+        return AuthorValue.newBuilder()
+                .setUser(author.user())
+                .setAccessKey(author.accessKey())
+                .build();
+    }
+
+    /** Returns empty for an absent field. */
+    public static Optional<Author> decode(AuthorValue author) {
+        return author.getUser().isEmpty() && author.getAccessKey().isEmpty()
+                ? Optional.empty()
+                : Optional.of(new Author(author.getUser(), author.getAccessKey()));
     }
 
     public static String encode(EncryptionRules rules) {
@@ -68,6 +84,7 @@ public final class HistoryCodec {
                 HistoryJob.State.valueOf(job.getState()),
                 job.getPoint(),
                 decode(job.getKeys()),
+                decode(job.getAuthor()),
                 job.getDestination() == 0 ? Optional.empty() : Optional.of(new BucketName(job.getDestinationName())),
                 Instant.ofEpochMilli(job.getStartedMillis()),
                 job.getEndedMillis() == 0 ? Optional.empty() : Optional.of(Instant.ofEpochMilli(job.getEndedMillis())),

@@ -22,7 +22,15 @@ final class HistorySpecs {
             CommandSpec.of(HistoryCommand.TrimHistory.class, Operation::getTrimHistory)
                     .checked(command -> CommandCheck.limit(command.limit())),
             CommandSpec.of(HistoryCommand.StartRestore.class, Operation::getStartRestore)
-                    .since(command -> levelOf(command.rules()))
+                    .since(command -> Math.max(
+                            levelOf(command.rules()),
+                            command.author().isPresent() ? FeatureLevel.HISTORY_AUTHORS : FeatureLevel.BASELINE))
+                    .checked(command -> command.author()
+                            .ifPresent(author -> CommandCheck.require(
+                                    !author.user().isEmpty()
+                                            || !author.accessKey().isEmpty(),
+                                    "author",
+                                    author)))
                     .with(Trait.GROWS),
             CommandSpec.of(HistoryCommand.StartFork.class, Operation::getStartFork)
                     .since(command -> levelOf(command.rules()))

@@ -21,6 +21,7 @@ import flare.metadata.group.VoterPlan;
 import flare.metadata.raft.LiveState;
 import flare.metadata.raft.RatisNode;
 import flare.metadata.rows.StoreMemory;
+import flare.metadata.state.ReplicatedState;
 import flare.metadata.state.RocksState;
 import flare.model.BucketId;
 import flare.model.ChunkId;
@@ -47,6 +48,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Props;
@@ -270,8 +272,17 @@ public final class RaftMetadata implements Metadata, AutoCloseable {
 
     @Override
     public boolean isLogged(BucketId bucket) {
+        return needsCause(state -> state.isLogged(bucket));
+    }
+
+    @Override
+    public boolean recordsAuthors(BucketId bucket) {
+        return needsCause(state -> state.recordsAuthors(bucket));
+    }
+
+    private boolean needsCause(Predicate<ReplicatedState> condition) {
         try {
-            return peers.serving().node().live().read(state -> state.isLogged(bucket));
+            return peers.serving().node().live().read(condition::test);
         } catch (FlareException closed) {
             // The peer is being replaced. The command may still succeed, so submit it without its cause.
             return false;

@@ -21,6 +21,7 @@ import flare.metadata.wire.ObjectRow;
 import flare.metadata.wire.PositionRow;
 import flare.model.BlobId;
 import flare.model.BucketId;
+import flare.model.history.Author;
 import flare.model.history.BucketHistory;
 import flare.model.history.HistoryChange;
 import flare.model.history.HistoryJob;
@@ -91,8 +92,12 @@ final class HistoryQueries {
         List<HistoryChange> changes = new ArrayList<>();
         history.forEachRecord(from, to, (record, sequence) -> {
             String key = record.getKey().toStringUtf8();
+            Optional<Author> author = HistoryCodec.decode(record.getAuthor());
             if (!key.isEmpty()
                     && query.keys().contains(key)
+                    && query.author()
+                            .map(wanted -> author.filter(wanted::selects).isPresent())
+                            .orElse(true)
                     && !record.getKind().equals(HistoryChange.Kind.INTERNAL.name())) {
                 changes.add(new HistoryChange(
                         sequence,
@@ -100,6 +105,7 @@ final class HistoryQueries {
                         key,
                         HistoryChange.Kind.valueOf(record.getKind()),
                         HistoryChange.Source.valueOf(record.getSource()),
+                        author,
                         record.getSize()));
             }
         });
@@ -119,6 +125,7 @@ final class HistoryQueries {
                 .setStartSequence(state.getNext())
                 .setDeleteNewer(query.deleteNewer())
                 .setCursor(ByteString.copyFrom(query.after()));
+        query.author().ifPresent(author -> job.setAuthor(HistoryCodec.encode(author)));
         return preview(state, job.setEncryptionRules(HistoryCodec.encode(query.rules())), HistoryQuery.PAGE_SIZE);
     }
 

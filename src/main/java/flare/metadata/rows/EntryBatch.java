@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import org.apache.ratis.thirdparty.com.google.protobuf.InvalidProtocolBufferException;
 import org.apache.ratis.thirdparty.com.google.protobuf.MessageLite;
 import org.apache.ratis.thirdparty.com.google.protobuf.Parser;
@@ -196,14 +197,14 @@ public final class EntryBatch implements RowReader, AutoCloseable {
         delete(Family.BUCKET_NAME, Keys.name(bucket.getName()));
     }
 
-    /** Applies this batch's changes to a set of the buckets that have a change log. */
-    public void updateLogged(Set<BucketId> logged) {
-        removedBuckets.forEach(logged::remove);
+    /** Applies this batch's changes to a set of the buckets that meet the condition. */
+    public void updateBuckets(Set<BucketId> ids, Predicate<BucketRow.Builder> condition) {
+        removedBuckets.forEach(ids::remove);
         buckets.forEach((id, bucket) -> {
-            if (bucket.getLogged()) {
-                logged.add(new BucketId(id));
+            if (condition.test(bucket)) {
+                ids.add(new BucketId(id));
             } else {
-                logged.remove(new BucketId(id));
+                ids.remove(new BucketId(id));
             }
         });
     }

@@ -9,6 +9,9 @@ public final class ExtentsBudget {
     /** The cost of a slice, for which a blob's row is read and written. */
     private static final long SLICE_BYTES = 1024;
 
+    /** The cost of reading a history record. */
+    private static final long RECORD_BYTES = 256;
+
     private final RowReader rows;
     private long usedBytes;
 
@@ -25,6 +28,10 @@ public final class ExtentsBudget {
 
     public void charge(ExtentsRow extents) {
         usedBytes += extents.getSerializedSize() + SLICE_BYTES * extents.getSlicesCount();
+    }
+
+    void chargeRecords(int count) {
+        usedBytes += RECORD_BYTES * count;
     }
 
     public boolean isExhausted() {

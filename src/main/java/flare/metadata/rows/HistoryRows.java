@@ -147,6 +147,18 @@ public final class HistoryRows {
         }
     }
 
+    /** Returns the sequence numbers of up to {@code limit} records of the key, starting at {@code from}. */
+    List<Long> changes(byte[] key, long from, int limit) {
+        List<Long> sequences = new ArrayList<>();
+        try (RowScan scan = rows.scan(
+                Family.HISTORY, HistoryKeys.index(bucket, key, from), HistoryKeys.index(bucket, key, Long.MAX_VALUE))) {
+            while (sequences.size() < limit && scan.next()) {
+                sequences.add(HistoryKeys.sequenceOf(scan.key()));
+            }
+        }
+        return sequences;
+    }
+
     /** Returns the record's time. A time that a later reset has shown to be in the future counts as the time of that reset. */
     public long millis(HistoryRecordRow record, long sequence) {
         long millis = record.getMillis();

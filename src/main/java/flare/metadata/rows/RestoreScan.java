@@ -6,6 +6,7 @@ import flare.metadata.wire.HistoryRecordRow;
 import flare.metadata.wire.ObjectRow;
 import flare.model.BucketId;
 import flare.model.ObjectKey;
+import flare.model.history.Author;
 import flare.model.history.KeySelection;
 import flare.model.history.RestoreAction;
 import java.nio.ByteBuffer;
@@ -31,9 +32,19 @@ public final class RestoreScan {
     /**
      * @param earlier the object at the job's point, if the key had one
      * @param hasChanged false for a key of a fork that is still as it was at the point
+     * @param conflict the reason for the action SKIP
      */
     public record Difference(
-            ObjectKey key, RestoreAction action, @Nullable ObjectRow earlier, long size, boolean hasChanged) {}
+            ObjectKey key,
+            RestoreAction action,
+            @Nullable ObjectRow earlier,
+            long size,
+            boolean hasChanged,
+            Optional<String> conflict) {
+        Difference(ObjectKey key, RestoreAction action, @Nullable ObjectRow earlier, long size, boolean hasChanged) {
+            this(key, action, earlier, size, hasChanged, Optional.empty());
+        }
+    }
 
     /** @param next the cursor for the following page, or empty at the end */
     public record Scanned(int examined, Optional<byte[]> next) {}
@@ -47,6 +58,7 @@ public final class RestoreScan {
     private final ExtentsBudget extents;
     private final BucketId bucket;
     private final KeySelection keys;
+    private final Optional<Author> author;
     private final boolean fork;
     private final UnaryOperator<ObjectRow> adapt;
 
@@ -64,6 +76,7 @@ public final class RestoreScan {
         this.extents = extents;
         this.bucket = new BucketId(job.getBucket());
         this.keys = HistoryCodec.decode(job.getKeys());
+        this.author = HistoryCodec.decode(job.getAuthor());
         this.fork = job.getDestination() != 0;
     }
 
@@ -83,7 +96,9 @@ public final class RestoreScan {
             }
             cursor = candidate.cursor();
             if (fork || candidate.record().orElse(Long.MAX_VALUE) < job.getStartSequence()) {
-                compare(ObjectKey.of(candidate.key()), candidate.record()).ifPresent(action);
+                ObjectKey key = ObjectKey.of(candidate.key());
+                (author.isPresent() ? compareForAuthor(key, author.get()) : compare(key, candidate.record()))
+                        .ifPresent(action);
             }
             if (++examined == limit || extents.isExhausted()) {
                 return new Scanned(examined, Optional.of(cursor));
@@ -148,6 +163,28 @@ public final class RestoreScan {
             }
         }
         return found;
+    }
+
+    /** Compares the key with its state before the author's first change after the point. */
+    private Optional<Difference> compareForAuthor(ObjectKey key, Author selected) {
+        ObjectRow current = new VersionRows(rows).current(bucket, key);
+        List<Long> sequences = history.changes(key.bytes(), job.getPointSequence(), AuthorChanges.MAX_RECORDS + 1);
+        AuthorChanges changes = AuthorChanges.find(history, selected, sequences, current != null);
+        extents.chargeRecords(sequences.size());
+        Optional<Difference> skipped = changes.conflict()
+                .map(reason -> new Difference(
+                        key,
+                        RestoreAction.SKIP,
+                        null,
+                        current == null ? 0 : current.getSize(),
+                        true,
+                        Optional.of(reason)));
+        if (changes.first().isEmpty()) {
+            return skipped;
+        }
+        // A conflict matters only for a key that the restore would write.
+        return compare(key, changes.first())
+                .map(found -> found.action() == RestoreAction.KEEP ? found : skipped.orElse(found));
     }
 
     private Optional<Difference> compare(ObjectKey key, OptionalLong sequence) {

@@ -8,6 +8,7 @@ import flare.model.Provenance;
 import flare.model.VersionId;
 import flare.model.change.ChangeKind;
 import flare.model.change.ChangeSource;
+import flare.model.history.Author;
 import flare.model.history.HistoryChange;
 import flare.model.replica.Replica;
 import java.util.Map;
@@ -82,6 +83,13 @@ record ChangeOrigin(Command<?> command, Optional<Cause> cause) {
             case IMPORT -> HistoryChange.Source.IMPORT;
             case REPLICATION -> HistoryChange.Source.REPLICATION;
         };
+    }
+
+    /** Returns the author of a client's change. Replica writes have none, because only some of them carry a cause. */
+    Optional<Author> author() {
+        return cause.filter(request -> source() == ChangeSource.CLIENT)
+                .map(request ->
+                        new Author(request.user().isEmpty() ? Author.ANONYMOUS : request.user(), request.accessKey()));
     }
 
     private Optional<Replica> replica() {

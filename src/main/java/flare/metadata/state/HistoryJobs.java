@@ -73,6 +73,7 @@ final class HistoryJobs {
                 .setKeys(HistoryCodec.encode(start.keys()))
                 .setDeleteNewer(start.deleteNewer())
                 .setEncryptionRules(HistoryCodec.encode(start.rules()));
+        start.author().ifPresent(author -> job.setAuthor(HistoryCodec.encode(author)));
         return save(job.setExpected(
                 start.keys().equals(KeySelection.ALL) ? job.getStartSequence() - job.getPointSequence() : 0));
     }

@@ -1,6 +1,7 @@
 package flare.metadata.state;
 
 import flare.metadata.FeatureLevel;
+import flare.metadata.codec.HistoryCodec;
 import flare.metadata.codec.LogTime;
 import flare.metadata.codec.ValueCodec;
 import flare.metadata.rows.BucketRecovery;
@@ -209,6 +210,10 @@ final class HistoryRecorder {
             record.setBefore(before);
         }
         addTimeBounds(record);
+        entry.origin()
+                .author()
+                .filter(author -> entry.hasLevel(FeatureLevel.HISTORY_AUTHORS))
+                .ifPresent(author -> record.setAuthor(HistoryCodec.encode(author)));
         long sequence = history.getNext();
         batch.put(
                 Family.HISTORY,

@@ -26,6 +26,9 @@ public interface ReplicatedState extends AutoCloseable {
     /** Returns true if the bucket has a change log, without reading from the disk. Thread-safe. */
     boolean isLogged(BucketId bucket);
 
+    /** Works like {@link #isLogged} for a bucket whose history records the author of each change. */
+    boolean recordsAuthors(BucketId bucket);
+
     /** Returns the index of the last entry since the state was opened that changed a change log or its readers. */
     long lastChangeLogIndex();
 

@@ -121,6 +121,10 @@ final class RestoreStep {
         if (difference.action() == RestoreAction.KEEP) {
             return RestoreAction.KEEP;
         }
+        if (difference.conflict().isPresent()) {
+            report(key, difference.conflict().get());
+            return RestoreAction.SKIP;
+        }
         if (history.firstChange(key.bytes(), job.getStartSequence()).isPresent()) {
             report(key, "The key changed after the restore began");
             return RestoreAction.SKIP;

@@ -13,6 +13,8 @@ import flare.metadata.rows.ChangeRows;
 import flare.metadata.rows.CheckpointRows;
 import flare.metadata.rows.EntryBatch;
 import flare.metadata.rows.Family;
+import flare.metadata.rows.HistoryRows;
+import flare.metadata.rows.Keys;
 import flare.metadata.rows.LookupCache;
 import flare.metadata.rows.MetaRows;
 import flare.metadata.rows.RowReader;
@@ -20,6 +22,7 @@ import flare.metadata.rows.SnapshotReader;
 import flare.metadata.rows.Store;
 import flare.metadata.rows.StoreMemory;
 import flare.metadata.rows.TableCheck;
+import flare.metadata.wire.BucketRow;
 import flare.metadata.wire.ChangeLogRow;
 import flare.metadata.wire.PositionRow;
 import flare.model.BucketId;
@@ -54,7 +57,9 @@ public final class RocksState implements ReplicatedState {
     private final LookupCache accounts = LookupCache.ofAccounts();
     private final LookupCache buckets = LookupCache.ofBuckets();
     private final Set<BucketId> loggedBuckets = ConcurrentHashMap.newKeySet();
+    private final Set<BucketId> recordedBuckets = ConcurrentHashMap.newKeySet();
     private boolean closed;
+    private volatile boolean hasAuthorsLevel;
     private volatile Position applied;
     private volatile long lastStampMillis;
     private volatile long lastChangeLogIndex;
@@ -81,6 +86,13 @@ public final class RocksState implements ReplicatedState {
                             ChangeRows.LOGS,
                             ChangeLogRow.parser(),
                             log -> state.loggedBuckets.add(new BucketId(log.getBucket())));
+            HistoryRows.forEach(rows, history -> {
+                BucketRow bucket = rows.read(Family.BUCKET, Keys.number(history.getBucket()), BucketRow.parser());
+                if (bucket != null && bucket.getRecorded()) {
+                    state.recordedBuckets.add(new BucketId(bucket.getId()));
+                }
+            });
+            state.hasAuthorsLevel = MetaRows.featureLevel(rows) >= FeatureLevel.HISTORY_AUTHORS;
             return state;
         } catch (UncheckedIOException e) {
             store.close();
@@ -104,6 +116,11 @@ public final class RocksState implements ReplicatedState {
     @Override
     public boolean isLogged(BucketId bucket) {
         return loggedBuckets.contains(bucket);
+    }
+
+    @Override
+    public boolean recordsAuthors(BucketId bucket) {
+        return hasAuthorsLevel && recordedBuckets.contains(bucket);
     }
 
     @Override
@@ -186,6 +203,7 @@ public final class RocksState implements ReplicatedState {
         List<LookupCache> outdated = Stream.of(accounts, buckets)
                 .filter(cache -> cache.isAffectedBy(batch))
                 .toList();
+        boolean reachesAuthorsLevel = !hasAuthorsLevel && MetaRows.featureLevel(batch) >= FeatureLevel.HISTORY_AUTHORS;
         outdated.forEach(LookupCache::suspend);
         batch.write(PositionRow.newBuilder()
                 .setTerm(position.term())
@@ -195,7 +213,13 @@ public final class RocksState implements ReplicatedState {
         outdated.forEach(LookupCache::resumeEmpty);
         if (batch.changedFamilies().contains(Family.CHANGE)) {
             lastChangeLogIndex = position.index();
-            batch.updateLogged(loggedBuckets);
+            batch.updateBuckets(loggedBuckets, BucketRow.Builder::getLogged);
+        }
+        if (batch.changedFamilies().contains(Family.HISTORY)) {
+            batch.updateBuckets(recordedBuckets, BucketRow.Builder::getRecorded);
+        }
+        if (reachesAuthorsLevel) {
+            hasAuthorsLevel = true;
         }
         lastStampMillis = nowMillis;
         applied = position;

@@ -1,11 +1,15 @@
 package flare.model.history;
 
+import java.util.Optional;
+
 /**
  * One recorded change of a key.
  *
+ * @param author empty if no client made the change, or if the client is unknown
  * @param size the size of the version that was created, deleted, overwritten or updated
  */
-public record HistoryChange(long sequence, Moment moment, String key, Kind kind, Source source, long size) {
+public record HistoryChange(
+        long sequence, Moment moment, String key, Kind kind, Source source, Optional<Author> author, long size) {
     /** The constants are stored by name. */
     public enum Kind {
         CREATED,

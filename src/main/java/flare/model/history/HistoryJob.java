@@ -9,6 +9,7 @@ import java.util.Optional;
  * A restore, fork or purge. A bucket runs one job at a time.
  *
  * @param id the point at which the job started. Restoring this point undoes a restore.
+ * @param author present if a restore undoes only the changes of this author
  * @param examined the keys or records that the job has processed
  * @param expected an estimate of the final value of {@code examined}, or 0 if it is unknown
  * @param problems the first keys that were skipped or rejected
@@ -19,6 +20,7 @@ public record HistoryJob(
         State state,
         long point,
         KeySelection keys,
+        Optional<Author> author,
         Optional<BucketName> destination,
         Instant started,
         Optional<Instant> ended,

@@ -10,7 +10,7 @@ public enum RestoreAction {
     DELETE,
     /** A key that was created later remains. */
     KEEP,
-    /** The key remains as it is, because it has changed since the restore began. */
+    /** The key remains as it is, because it has changed since the restore began, or after the selected author changed it. */
     SKIP,
     /** The earlier object cannot be read, or the bucket's quota or encryption rules do not allow it. */
     REJECT

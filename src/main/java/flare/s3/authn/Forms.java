@@ -1,6 +1,7 @@
 package flare.s3.authn;
 
 import flare.auth.iam.Principal;
+import flare.auth.sigv4.AccessKeyId;
 import flare.model.BucketName;
 import flare.s3.authn.PostPolicy.AllowedLength;
 import flare.telemetry.audit.AuditEntry;
@@ -12,8 +13,9 @@ import java.util.concurrent.CompletionStage;
 @FunctionalInterface
 public interface Forms {
 
-    /** The result of authenticating a form. {@code algorithm} is empty if the form has no signature. */
-    record Signed(Principal signer, AllowedLength length, Optional<String> algorithm) {}
+    /** The result of authenticating a form. {@code accessKey} and {@code algorithm} are empty if the form has no signature. */
+    record Signed(
+            Principal signer, Optional<AccessKeyId> accessKey, AllowedLength length, Optional<String> algorithm) {}
 
     /**
      * Throws or fails with {@link flare.model.FlareException} if the policy or the signature is invalid.

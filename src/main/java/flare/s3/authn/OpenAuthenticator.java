@@ -34,8 +34,8 @@ public final class OpenAuthenticator implements Authenticator {
         Principal principal = signed ? Principal.ROOT : Principal.ANONYMOUS;
         CredentialCheck check = () -> CompletableFuture.completedFuture(principal);
         try {
-            return CompletableFuture.completedFuture(
-                    new AuthenticatedRequest(principal, complete, content(head, body), Optional.of(check)));
+            return CompletableFuture.completedFuture(new AuthenticatedRequest(
+                    principal, Optional.empty(), complete, content(head, body), Optional.of(check)));
         } catch (SignatureRejectedException error) {
             throw SignatureErrors.translate(error);
         }

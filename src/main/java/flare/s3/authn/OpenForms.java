@@ -29,6 +29,6 @@ public final class OpenForms implements Forms {
                 ? AllowedLength.ANY
                 : PostPolicyParser.parse(new String(ObjectHeaders.decodeBase64(policy), StandardCharsets.UTF_8))
                         .check(fields, bucket, clock.instant());
-        return CompletableFuture.completedFuture(new Signed(sender, length, Optional.empty()));
+        return CompletableFuture.completedFuture(new Signed(sender, Optional.empty(), length, Optional.empty()));
     }
 }

@@ -71,7 +71,11 @@ public final class SignatureAuthenticator implements Authenticator {
             Principal principal = account.orElseThrow().requireEnabled();
             S3Request withoutToken = SessionTokens.removeFrom(head.withSignedParameters());
             return new AuthenticatedRequest(
-                    principal, withoutToken, content(verified, body), Optional.of(() -> verifyAgain(claim, head, now)));
+                    principal,
+                    account.orElseThrow().permanentKey(claim.accessKey()),
+                    withoutToken,
+                    content(verified, body),
+                    Optional.of(() -> verifyAgain(claim, head, now)));
         } catch (SignatureRejectedException error) {
             throw SignatureErrors.translate(error);
         }

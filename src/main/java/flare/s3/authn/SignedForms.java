@@ -40,7 +40,8 @@ public final class SignedForms implements Forms {
                     .map(String::strip)
                     .filter(text -> !text.isEmpty());
             return claim.isEmpty()
-                    ? CompletableFuture.completedFuture(new Signed(sender, AllowedLength.ANY, Optional.empty()))
+                    ? CompletableFuture.completedFuture(
+                            new Signed(sender, Optional.empty(), AllowedLength.ANY, Optional.empty()))
                     : SessionTokens.findAccount(accounts, claim.get().accessKey(), token)
                             .thenApply(signer -> {
                                 AuditIdentity.recordClaim(audit, claim.get().accessKey(), signer);
@@ -59,7 +60,11 @@ public final class SignedForms implements Forms {
                     verifier.verifyForm(claim, signer.map(Account::secret).orElse(null));
             Principal principal = signer.orElseThrow().requireEnabled();
             AllowedLength length = PostPolicyParser.parse(policy).check(fields, bucket, clock.instant());
-            return new Signed(principal, length, Optional.of(claim.algorithm()));
+            return new Signed(
+                    principal,
+                    signer.orElseThrow().permanentKey(claim.accessKey()),
+                    length,
+                    Optional.of(claim.algorithm()));
         } catch (SignatureRejectedException error) {
             throw SignatureErrors.translate(error);
         }

@@ -1,6 +1,7 @@
 package flare.s3.authz;
 
 import flare.auth.iam.Principal;
+import flare.auth.sigv4.AccessKeyId;
 import flare.s3.authn.AuthenticatedRequest;
 import flare.s3.authn.CredentialCheck;
 import flare.s3.route.Operation;
@@ -13,6 +14,7 @@ import java.util.concurrent.CompletionStage;
 /** The request that handlers receive. Its {@link RequestPermissions} come from an {@link Authorizer}. */
 public record AuthorizedRequest(
         Principal principal,
+        Optional<AccessKeyId> accessKey,
         S3Request head,
         RequestContent content,
         RequestPermissions permissions,
@@ -20,7 +22,12 @@ public record AuthorizedRequest(
 
     public static AuthorizedRequest of(AuthenticatedRequest request, RequestPermissions permissions) {
         return new AuthorizedRequest(
-                request.principal(), request.head(), request.content(), permissions, request.credentialCheck());
+                request.principal(),
+                request.accessKey(),
+                request.head(),
+                request.content(),
+                permissions,
+                request.credentialCheck());
     }
 
     /** Checks a long-running request against the current credentials and policies. */

@@ -127,7 +127,12 @@ public final class FormHandler {
                                 WriteOptions options = WriteOptions.from(fields, permissions);
                                 PutRequest put = new PutRequest(
                                         Causes.attach(
-                                                permissions.bucket(bucket.name()), signed.signer(), request.head()),
+                                                permissions.bucket(bucket.name()),
+                                                signed.signer(),
+                                                signed.algorithm().isPresent()
+                                                        ? signed.accessKey()
+                                                        : request.accessKey(),
+                                                request.head()),
                                         key,
                                         Optional.empty(),
                                         ObjectHeaders.contentMd5(fields),

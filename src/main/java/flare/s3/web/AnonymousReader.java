@@ -81,6 +81,7 @@ public final class AnonymousReader {
                                         operation,
                                         new AuthorizedRequest(
                                                 Principal.ANONYMOUS,
+                                                Optional.empty(),
                                                 head,
                                                 request.content(),
                                                 permissions,

@@ -24,7 +24,7 @@ public enum AuditApi {
         static final String OF_ADMIN = "action all bucket coding copies dry-run failure-domain feature-level force id"
                 + " key max-bytes max-objects older-than orphans peer resource setting strategy url version weight zone"
                 + " after destination no-check no-delete-markers no-existing prefix target through version-deletes with-replicas"
-                + " at before delete-newer keep point to";
+                + " at before delete-newer keep point to user";
     }
 
     final String jsonName;

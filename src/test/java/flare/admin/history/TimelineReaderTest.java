@@ -78,6 +78,12 @@ class TimelineReaderTest {
 
     private static HistoryChange change(long sequence, long second, Kind kind, String key) {
         return new HistoryChange(
-                sequence, new Moment(second, Instant.ofEpochSecond(second)), key, kind, HistoryChange.Source.CLIENT, 1);
+                sequence,
+                new Moment(second, Instant.ofEpochSecond(second)),
+                key,
+                kind,
+                HistoryChange.Source.CLIENT,
+                Optional.empty(),
+                1);
     }
 }

@@ -178,7 +178,12 @@ class HistoryWorkersTest {
         var restores = new RestoreAdministration(
                 new MetadataReader(stored, KEEP), InstantSource.system(), readability(), true);
         var request = new HistoryRequest(
-                history().name(), Optional.empty(), Optional.empty(), Optional.of(job.point()), KeySelection.ALL);
+                history().name(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.of(job.point()),
+                KeySelection.ALL,
+                Optional.empty());
 
         assertThatThrownBy(() -> restores.restore(request, new RestoreAdministration.Options(false, false)))
                 .hasMessageContaining("feature-level=");
@@ -219,7 +224,12 @@ class HistoryWorkersTest {
         var restores = new RestoreAdministration(
                 new MetadataReader(stored, KEEP), InstantSource.system(), readability(), false);
         var request = new HistoryRequest(
-                history().name(), Optional.empty(), Optional.empty(), Optional.of(point), KeySelection.ALL);
+                history().name(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.of(point),
+                KeySelection.ALL,
+                Optional.empty());
 
         assertThatThrownBy(() -> restores.restore(request, new RestoreAdministration.Options(false, false)))
                 .hasMessageContaining("feature-level=");
@@ -333,7 +343,12 @@ class HistoryWorkersTest {
         var restores = new RestoreAdministration(
                 new MetadataReader(stored, KEEP), InstantSource.system(), readability(), false);
         HistoryRequest request = new HistoryRequest(
-                history().name(), Optional.empty(), Optional.empty(), Optional.empty(), KeySelection.ALL);
+                history().name(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                KeySelection.ALL,
+                Optional.empty());
 
         assertThatThrownBy(() -> restores.cancel(request, false)).hasMessageContaining("cannot cancel a purge");
         assertThat(restores.cancel(request, true).state()).isEqualTo("canceled");

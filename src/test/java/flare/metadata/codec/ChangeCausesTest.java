@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import flare.metadata.ChangeCommand;
 import flare.metadata.Command;
 import flare.metadata.Commands;
+import flare.metadata.ForwardingMetadata;
 import flare.metadata.InMemoryMetadata;
+import flare.metadata.Metadata;
 import flare.model.BucketId;
 import flare.model.Cause;
 import flare.model.Deletion;
@@ -32,7 +34,7 @@ class ChangeCausesTest {
     void causeIsSentOnlyForALoggedBucket() {
         InMemoryMetadata metadata = new InMemoryMetadata();
         BucketId bucket = new BucketId(1);
-        Cause cause = new Cause("ann", "::1", "id", "DeleteObject", "x".repeat(5000));
+        Cause cause = new Cause("ann", "ANNKEY", "::1", "id", "DeleteObject", "x".repeat(5000), Optional.empty());
         Command<Deletion> delete = Commands.deleteObject(bucket, ObjectKey.of("key"), WriteCondition.NONE);
         assertThat(metadata.withCause(Optional.of(cause), delete)).isSameAs(delete);
 
@@ -40,8 +42,26 @@ class ChangeCausesTest {
                 .toCompletableFuture()
                 .join();
         assertThat(metadata.withCause(Optional.of(cause), delete))
-                .isEqualTo(new ChangeCommand.WithCause<>(cause, delete));
+                .isEqualTo(new ChangeCommand.WithCause<>(
+                        new Cause("ann", "::1", "id", "DeleteObject", cause.userAgent()), delete));
         assertThat(cause.userAgent()).hasSize(Cause.MAX_LENGTH);
+    }
+
+    @Test
+    void onlyTheAuthorIsSentForAHistory() {
+        InMemoryMetadata stored = new InMemoryMetadata();
+        Metadata metadata = new ForwardingMetadata(() -> stored) {
+            @Override
+            public boolean recordsAuthors(BucketId bucket) {
+                return true;
+            }
+        };
+        Cause cause = new Cause("ann", "ANNKEY", "::1", "id", "DeleteObject", "curl", Optional.empty());
+        Command<Deletion> delete = Commands.deleteObject(new BucketId(1), ObjectKey.of("key"), WriteCondition.NONE);
+
+        assertThat(metadata.withCause(Optional.of(cause), delete))
+                .isEqualTo(new ChangeCommand.WithCause<>(
+                        new Cause("ann", "ANNKEY", "", "", "", "", Optional.empty()), delete));
     }
 
     @Test

@@ -59,6 +59,7 @@ enum Golden {
     TIME_GAPS("level-13-time-gaps", GoldenResetTime::confirmation),
     RETENTION_AFTER_GAP("level-13-retention-after-gap", GoldenResetTime::retentionAfterGap),
     RESTORE_RULES("level-13-restore-rules", GoldenHistory::withRules),
+    HISTORY_AUTHORS("level-13-history-authors", GoldenHistory::withAuthors),
     NAMED_KEYS("level-12-named-keys", GoldenNamedKeys::entry),
     ANNOUNCED_VERSION("level-13-announced-version", GoldenAnnouncedVersion::entry),
     KEPT_SETTINGS("level-13-kept-settings", GoldenKeptSettings::entry),

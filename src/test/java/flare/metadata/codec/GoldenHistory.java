@@ -1,5 +1,6 @@
 package flare.metadata.codec;
 
+import flare.metadata.ChangeCommand;
 import flare.metadata.Command;
 import flare.metadata.Commands;
 import flare.metadata.HistoryCommand;
@@ -7,9 +8,11 @@ import flare.model.BucketId;
 import flare.model.BucketInfo.Document;
 import flare.model.BucketInfo.DocumentKind;
 import flare.model.BucketName;
+import flare.model.Cause;
 import flare.model.ObjectAttributes;
 import flare.model.ObjectKey;
 import flare.model.WriteCondition;
+import flare.model.history.Author;
 import flare.model.history.EncryptionRules;
 import flare.model.history.KeySelection;
 import java.time.Duration;
@@ -18,6 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.UUID;
 
 /**
  * A log entry with all history commands (feature level 12). It leaves a deleted bucket's history with purged and intact
@@ -39,6 +43,42 @@ final class GoldenHistory {
     /** Returns the commands with the fields that feature level 13 has added. */
     static EntryCodec.Entry withRules() {
         return new GoldenHistory().buildWithRules();
+    }
+
+    /** Returns changes with authors, and a restore of one author's changes that writes one key and skips another. */
+    static EntryCodec.Entry withAuthors() {
+        return new GoldenHistory().buildWithAuthors();
+    }
+
+    private EntryCodec.Entry buildWithAuthors() {
+        add(new Command.CloseSession(1));
+        add(new Command.OpenSession(new UUID(98, 99), Optional.empty(), 13));
+        for (int level = 2; level <= 13; level++) {
+            add(new Command.RaiseFeatureLevel(level));
+        }
+        add(new HistoryCommand.SetDefaultHistory(Duration.ofDays(7)));
+        add(new Command.CreateBucket(new BucketName("undo")));
+        put("a", 1);
+        long point = put("b", 2);
+        Cause cause = new Cause("ann", "ANNKEY", "", "", "", "", Optional.empty());
+        for (String key : List.of("a", "b")) {
+            add(new ChangeCommand.WithCause<>(
+                    cause, Commands.deleteObject(BUCKET, ObjectKey.of(key), WriteCondition.NONE)));
+        }
+        put("b", 3);
+        long job = add(new HistoryCommand.StartRestore(
+                BUCKET,
+                point,
+                KeySelection.ALL,
+                false,
+                EncryptionRules.BUCKET,
+                Optional.of(new Author("ann", "ANNKEY"))));
+        copy(job, 10, 2);
+        return new EntryCodec.Entry(
+                LogTime.of(GoldenEntry.STAMP_MILLIS + 1),
+                commands.stream()
+                        .map(each -> new Envelope(0, 0, 0, each.command()))
+                        .toList());
     }
 
     private EntryCodec.Entry buildWithRules() {

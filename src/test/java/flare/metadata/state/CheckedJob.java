@@ -11,6 +11,7 @@ import flare.model.history.HistoryJob;
 import flare.model.history.KeySelection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 
 /** A running history job whose steps and result are compared with the {@link HistoryOracle}. */
@@ -127,7 +128,8 @@ abstract class CheckedJob {
             if (!canceled) {
                 KeySelection keys = start instanceof HistoryCommand.PurgeKeys purge ? purge.keys() : KeySelection.ALL;
                 assertThat(oracle.state
-                                .query(new HistoryQuery.ListRecords(bucket.id, keys, job.point(), Long.MAX_VALUE))
+                                .query(new HistoryQuery.ListRecords(
+                                        bucket.id, keys, job.point(), Long.MAX_VALUE, Optional.empty()))
                                 .changes())
                         .isEmpty();
             } else if (start instanceof HistoryCommand.PurgeKeys) {

@@ -44,7 +44,13 @@ final class CheckedRestore extends CheckedJob {
         List<RestoredKey> preview = new ArrayList<>();
         for (Optional<byte[]> next = Optional.of(new byte[0]); next.isPresent(); ) {
             HistoryQuery.PreviewPage page = oracle.state.query(new HistoryQuery.PreviewRestore(
-                    bucket.id, start.point(), start.keys(), start.deleteNewer(), next.get(), EncryptionRules.BUCKET));
+                    bucket.id,
+                    start.point(),
+                    start.keys(),
+                    start.deleteNewer(),
+                    next.get(),
+                    EncryptionRules.BUCKET,
+                    start.author()));
             preview.addAll(page.keys());
             next = page.next();
         }

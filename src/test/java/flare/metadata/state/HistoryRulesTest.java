@@ -238,7 +238,7 @@ class HistoryRulesTest extends HistoryFixture {
         restore(point);
 
         assertThat(state.query(new HistoryQuery.ListRecords(
-                                BUCKET, KeySelection.key("key"), Long.MAX_VALUE, Long.MAX_VALUE))
+                                BUCKET, KeySelection.key("key"), Long.MAX_VALUE, Long.MAX_VALUE, Optional.empty()))
                         .changes())
                 .map(change -> change.source() + " " + change.kind() + " " + change.size())
                 .containsExactly(
@@ -257,19 +257,21 @@ class HistoryRulesTest extends HistoryFixture {
             write("k" + (1000 + i), 0);
         }
 
-        long below = state.query(new HistoryQuery.ListRecords(BUCKET, KeySelection.ALL, Long.MAX_VALUE, Long.MAX_VALUE))
+        long below = state.query(new HistoryQuery.ListRecords(
+                        BUCKET, KeySelection.ALL, Long.MAX_VALUE, Long.MAX_VALUE, Optional.empty()))
                 .next()
                 .orElseThrow();
-        var oldest = state.query(new HistoryQuery.ListRecords(BUCKET, KeySelection.ALL, Long.MAX_VALUE, below));
+        var oldest = state.query(
+                new HistoryQuery.ListRecords(BUCKET, KeySelection.ALL, Long.MAX_VALUE, below, Optional.empty()));
         assertThat(oldest.changes()).map(HistoryChange::key).containsExactly("k1000");
         assertThat(oldest.next()).isEmpty();
         for (KeySelection keys : List.of(KeySelection.ALL, KeySelection.prefix("k"))) {
-            byte[] after = state.query(
-                            new HistoryQuery.PreviewRestore(BUCKET, point, keys, true, NONE, EncryptionRules.BUCKET))
+            byte[] after = state.query(new HistoryQuery.PreviewRestore(
+                            BUCKET, point, keys, true, NONE, EncryptionRules.BUCKET, Optional.empty()))
                     .next()
                     .orElseThrow();
-            var last = state.query(
-                    new HistoryQuery.PreviewRestore(BUCKET, point, keys, true, after, EncryptionRules.BUCKET));
+            var last = state.query(new HistoryQuery.PreviewRestore(
+                    BUCKET, point, keys, true, after, EncryptionRules.BUCKET, Optional.empty()));
             assertThat(last.keys()).map(RestoredKey::key).containsExactly("k2000");
             assertThat(last.next()).isEmpty();
         }

@@ -253,7 +253,7 @@ final class HistorySimulation {
                             bucket.id, bucket.promised, KeySelection.ALL, true, EncryptionRules.BUCKET));
             if (count < limit) {
                 assertThat(state.query(new HistoryQuery.ListRecords(
-                                        bucket.id, KeySelection.ALL, expired, Long.MAX_VALUE))
+                                        bucket.id, KeySelection.ALL, expired, Long.MAX_VALUE, Optional.empty()))
                                 .changes())
                         .as("expired records")
                         .isEmpty();

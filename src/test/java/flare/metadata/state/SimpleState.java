@@ -13,6 +13,11 @@ public interface SimpleState extends ReplicatedState {
     }
 
     @Override
+    default boolean recordsAuthors(BucketId bucket) {
+        return false;
+    }
+
+    @Override
     default long lastChangeLogIndex() {
         return 0;
     }

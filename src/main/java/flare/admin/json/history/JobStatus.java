@@ -3,6 +3,7 @@ package flare.admin.json.history;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.databind.annotation.JsonSerialize;
 import flare.model.BucketName;
+import flare.model.history.Author;
 import flare.model.history.BucketHistory;
 import flare.model.history.HistoryJob;
 import flare.model.history.KeySelection;
@@ -24,6 +25,8 @@ public record JobStatus(
         @JsonSerialize(using = ExactLong.class) long point,
         @Nullable String prefix,
         @Nullable String key,
+        @Nullable String user,
+        @Nullable String accessKey,
         @Nullable String destination,
         String started,
         @Nullable String ended,
@@ -42,6 +45,11 @@ public record JobStatus(
                 job.point(),
                 keys.exact() || keys.text().isEmpty() ? null : keys.text(),
                 keys.exact() ? keys.text() : null,
+                job.author().map(Author::user).filter(user -> !user.isEmpty()).orElse(null),
+                job.author()
+                        .map(Author::accessKey)
+                        .filter(key -> !key.isEmpty())
+                        .orElse(null),
                 job.destination().map(BucketName::value).orElse(null),
                 job.started().toString(),
                 job.ended().map(Instant::toString).orElse(null),

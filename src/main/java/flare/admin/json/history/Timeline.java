@@ -17,15 +17,19 @@ public record Timeline(
         List<Group> changes,
         @Nullable Long next) {
     /**
-     * Changes of the same kind and source that are close together in time.
+     * Changes of the same kind, source and author that are close together in time.
      *
+     * @param user absent if no client made the changes, or if the client is unknown
      * @param key the key of a single change, or else the common prefix
      * @param pointBefore the point just before the first change
      * @param incomplete true if the group may have begun earlier, on the next page
      */
+    @JsonInclude(JsonInclude.Include.NON_NULL)
     public record Group(
             String change,
             String source,
+            @Nullable String user,
+            @Nullable String accessKey,
             long count,
             long bytes,
             String key,
