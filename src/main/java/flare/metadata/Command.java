@@ -405,6 +405,15 @@ public sealed interface Command<R> {
         }
     }
 
+    /**
+     * Removes a version whose data is lost from its bucket and from the bucket's history. No change is recorded, so the
+     * removal is neither replicated nor restorable. Returns false if the version no longer exists. Fails with
+     * ACCESS_DENIED if it is locked, and with CONFLICT during a job of the bucket's history.
+     *
+     * @param version the internal version number, which an overwrite never reuses
+     */
+    record DiscardVersion(BucketId bucket, ObjectKey key, long version) implements Command<Boolean> {}
+
     // ---- replica writes (RP2, RP3) ----------------------------------------------------------------------------------
 
     /**
@@ -503,6 +512,9 @@ public sealed interface Command<R> {
 
     /** A part number and the internal version of the part that the caller validated. */
     record PartRef(int number, long version) {}
+
+    /** Removes a part whose data is lost. Returns false if the part was replaced, or if its upload has ended. */
+    record DiscardPart(UploadRef upload, int number, long version) implements Command<Boolean> {}
 
     /** Aborts an open upload and discards its parts. Fails with NO_SUCH_UPLOAD. */
     record AbortUpload(UploadRef upload) implements Command<Done> {}

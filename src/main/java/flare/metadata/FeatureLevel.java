@@ -24,7 +24,8 @@ import java.util.stream.Collectors;
  * source stamps on delete markers, bucket history and forks. Level 13 adds the gaps in the log time, the grants of
  * declarations, the rules and checks of restores, lifecycle rules that keep more than 100 versions, and key shares.
  * It also adds announced version ids, conditional changes of settings, earlier notification rules, targets for root's buckets,
- * the settings of deleted buckets, the authors of changes in a history, and the condition key {@code flare:AllowedByUserPolicy}.
+ * the settings of deleted buckets, the authors of changes in a history, the removal of unreadable objects, whole-store backups,
+ * and the condition key {@code flare:AllowedByUserPolicy}.
  */
 public final class FeatureLevel {
 
@@ -100,8 +101,11 @@ public final class FeatureLevel {
     /** The level that the condition key {@code flare:AllowedByUserPolicy} requires. */
     public static final int USER_POLICY_KEY = 13;
 
-    /** Whole-store backups, and the origin of a rewritten blob. */
+    /** The level that whole-store backups require. From this level, a rewritten blob records its origin. */
     public static final int STORE_BACKUPS = 13;
+
+    /** The level that {@link Command.DiscardVersion} and {@link Command.DiscardPart} require. */
+    public static final int DISCARDS = 13;
 
     /** The remedy for a level that is too low. It names the highest level, so that one command enables every feature. */
     public static final String HOW_TO_RAISE =

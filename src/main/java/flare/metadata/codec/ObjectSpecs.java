@@ -1,6 +1,7 @@
 package flare.metadata.codec;
 
 import flare.metadata.Command;
+import flare.metadata.FeatureLevel;
 import flare.metadata.codec.CommandSpec.Trait;
 import flare.metadata.wire.ConditionValue;
 import flare.metadata.wire.CopyObjectOrder;
@@ -35,6 +36,9 @@ final class ObjectSpecs {
             CommandSpec.of(Command.AmendVersion.class, Operation::getAmendVersion)
                     .checked(amend -> CommandCheck.extras(new ObjectExtras(
                             amend.tags().orElse(Map.of()), Optional.empty(), Optional.empty(), amend.acl()))),
+            CommandSpec.of(Command.DiscardVersion.class, Operation::getDiscardVersion)
+                    .since(FeatureLevel.DISCARDS)
+                    .checked(discard -> CommandCheck.require(discard.version() > 0, "version", discard.version())),
             CommandSpec.of(
                             Command.DeleteObject.class,
                             Operation::getDeleteObject,

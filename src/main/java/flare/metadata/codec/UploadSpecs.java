@@ -1,6 +1,7 @@
 package flare.metadata.codec;
 
 import flare.metadata.Command;
+import flare.metadata.FeatureLevel;
 import flare.metadata.codec.CommandSpec.Trait;
 import flare.metadata.wire.CompleteUploadOrder;
 import flare.metadata.wire.CopyPartOrder;
@@ -43,6 +44,7 @@ final class UploadSpecs {
                             UploadSpecs::write,
                             UploadSpecs::read)
                     .checked(UploadSpecs::check),
+            CommandSpec.of(Command.DiscardPart.class, Operation::getDiscardPart).since(FeatureLevel.DISCARDS),
             CommandSpec.of(Command.AbortUpload.class, Operation::getAbortUpload),
             CommandSpec.of(Command.ExpireUploads.class, Operation::getExpireUploads)
                     .checked(expire ->

@@ -10,11 +10,13 @@ import flare.metadata.rows.Keys;
 import flare.metadata.wire.HistoryJobRow;
 import flare.metadata.wire.HistoryRecordRow;
 import flare.metadata.wire.HistoryRow;
+import flare.model.ObjectKey;
 import java.time.Instant;
 import java.util.List;
+import java.util.OptionalLong;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 
-/** Deletes records and the extents that they own. The records of a key are always deleted oldest first (invariant U3). */
+/** Deletes records and the extents that they own. No remaining record refers to deleted extents (invariant U3). */
 final class HistoryEraser {
     private final EntryBatch batch;
     private final HistoryRow.Builder history;
@@ -90,15 +92,7 @@ final class HistoryEraser {
             if (sequence < job.getStartSequence()) {
                 HistoryRecordRow record = rows.record(sequence);
                 release(record, sequence);
-                batch.put(
-                        Family.HISTORY,
-                        HistoryKeys.record(bucket, sequence),
-                        HistoryRecordRow.newBuilder()
-                                .setPoint(record.getPoint())
-                                .setMillis(record.getMillis())
-                                .setEarliestMillis(record.getEarliestMillis())
-                                .setLatestMillis(record.getLatestMillis())
-                                .build());
+                putEmpty(record, sequence);
                 job.setExamined(job.getExamined() + 1);
             }
             job.setCursor(ByteString.copyFrom(indexKey));
@@ -106,11 +100,56 @@ final class HistoryEraser {
         return page.size() == limit;
     }
 
+    /**
+     * Removes every reference to a version from the key's records, and keeps the key's other states. Returns true if a
+     * record owned the version's content.
+     */
+    boolean discard(ObjectKey key, long version) {
+        OptionalLong next = rows.firstChange(key.bytes(), history.getFirst());
+        for (; next.isPresent(); next = rows.firstChange(key.bytes(), next.getAsLong() + 1)) {
+            long sequence = next.getAsLong();
+            HistoryRecordRow record = rows.record(sequence);
+            boolean isOwner = record.getOwned() == version;
+            boolean wasCurrent = record.getBefore().getVersion() == version;
+            if (wasCurrent && (isOwner || record.getOwned() == 0)) {
+                release(record, sequence);
+                putEmpty(record, sequence);
+            } else if (wasCurrent) {
+                put(record.toBuilder().clearBefore(), sequence);
+            } else if (isOwner) {
+                releaseContent(record);
+                put(record.toBuilder().clearOwned().clearOwnedBytes(), sequence);
+            }
+            if (isOwner) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private void putEmpty(HistoryRecordRow record, long sequence) {
+        put(
+                HistoryRecordRow.newBuilder()
+                        .setPoint(record.getPoint())
+                        .setMillis(record.getMillis())
+                        .setEarliestMillis(record.getEarliestMillis())
+                        .setLatestMillis(record.getLatestMillis()),
+                sequence);
+    }
+
+    private void put(HistoryRecordRow.Builder record, long sequence) {
+        batch.put(Family.HISTORY, HistoryKeys.record(bucket, sequence), record.build());
+    }
+
     private void release(HistoryRecordRow record, long sequence) {
         if (!record.getKey().isEmpty()) {
             batch.delete(
                     Family.HISTORY, HistoryKeys.index(bucket, record.getKey().toByteArray(), sequence));
         }
+        releaseContent(record);
+    }
+
+    private void releaseContent(HistoryRecordRow record) {
         if (record.getOwned() != 0) {
             budget.charge(new References(batch).drop(record.getOwned()));
             history.setBytes(history.getBytes() - record.getOwnedBytes());

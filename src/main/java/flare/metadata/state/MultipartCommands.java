@@ -44,6 +44,7 @@ final class MultipartCommands {
             .on(Command.PutPart.class, MultipartCommands::put)
             .on(Command.CopyPart.class, MultipartCommands::copy)
             .on(Command.CompleteUpload.class, MultipartCommands::complete)
+            .on(Command.DiscardPart.class, MultipartCommands::discardPart)
             .on(Command.AbortUpload.class, MultipartCommands::abort)
             .on(Command.ExpireUploads.class, MultipartCommands::expire);
 
@@ -304,6 +305,18 @@ final class MultipartCommands {
         if (bucket != null) {
             bucket.setUploads(bucket.getUploads() - 1);
         }
+    }
+
+    private boolean discardPart(Command.DiscardPart discard) {
+        byte[] key = Keys.part(discard.upload().id(), discard.number());
+        PartRow part = batch.read(Family.PART, key, PartRow.parser());
+        if (part == null || part.getInfo().getVersion() != discard.version()) {
+            return false;
+        }
+        rows.open(discard.upload());
+        release(discard.upload(), part);
+        batch.delete(Family.PART, key);
+        return true;
     }
 
     Command.Done abort(Command.AbortUpload abort) {

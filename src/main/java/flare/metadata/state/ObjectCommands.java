@@ -13,6 +13,7 @@ import flare.metadata.rows.Keys;
 import flare.metadata.rows.VersionRows;
 import flare.metadata.wire.BucketRow;
 import flare.metadata.wire.ExtentsRow;
+import flare.metadata.wire.HistoryRow;
 import flare.metadata.wire.ObjectRow;
 import flare.model.BucketId;
 import flare.model.BucketInfo.Versioning;
@@ -41,6 +42,7 @@ final class ObjectCommands {
             .on(Command.RenameObject.class, ObjectCommands::rename)
             .on(Command.AmendVersion.class, ObjectCommands::amend)
             .on(Command.DeleteObject.class, ObjectCommands::delete)
+            .on(Command.DiscardVersion.class, ObjectCommands::discard)
             .onAll(ReplicaCommands.HANDLERS, objects -> objects.replicas);
 
     private final ApplyContext entry;
@@ -300,5 +302,22 @@ final class ObjectCommands {
 
     private static boolean matches(List<String> etags, ObjectRow current) {
         return etags.contains("*") || etags.contains(current.getEtag());
+    }
+
+    /** The bucket may have been deleted, because its history outlives it. */
+    private boolean discard(Command.DiscardVersion discard) {
+        HistoryRow.Builder history = batch.history(discard.bucket().value());
+        if (history != null) {
+            HistoryJobs.requireIdle(history);
+        }
+        ObjectRow row = rows().byNumber(discard.bucket(), discard.key(), discard.version());
+        if (row != null && row.getDeleteMarker()) {
+            return false;
+        } else if (row != null) {
+            versions().discard(buckets.get(discard.bucket()), discard.key(), row);
+        }
+        boolean wasInHistory =
+                history != null && new HistoryEraser(batch, history).discard(discard.key(), discard.version());
+        return row != null || wasInHistory;
     }
 }

@@ -17,6 +17,7 @@ import flare.model.VersionLock;
 import flare.model.text.Durations;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -217,6 +218,26 @@ final class VersionCommands {
      */
     void remove(BucketRow.Builder bucket, ObjectKey key, ObjectRow row, boolean bypass) {
         requireUnlocked(key, row, bypass);
+        ObjectRow before = unlink(bucket, key, row, next -> tracker.markRestored(bucket, next));
+        changes.recordRemoval(bucket, key, row);
+        history.recordRemoval(bucket, key, row, before);
+    }
+
+    /**
+     * Like {@link #remove}, but records nothing. The next version is not marked for replication either, because it would
+     * replace the destination's good copy of the lost version.
+     */
+    void discard(BucketRow.Builder bucket, ObjectKey key, ObjectRow row) {
+        requireUnlocked(key, row, false);
+        unlink(bucket, key, row, next -> next);
+        if (bucket.getRecorded()) {
+            references.drop(row.getVersion());
+        }
+    }
+
+    /** Returns the version that was current before. {@code promote} adapts the row that becomes current. */
+    private @Nullable ObjectRow unlink(
+            BucketRow.Builder bucket, ObjectKey key, ObjectRow row, UnaryOperator<ObjectRow> promote) {
         BucketId id = new BucketId(bucket.getId());
         ObjectRow current = rows.current(id, key);
         boolean isCurrent = current != null && current.getVersion() == row.getVersion();
@@ -230,12 +251,11 @@ final class VersionCommands {
             ObjectRow next = rows.newestOlder(id, key);
             if (next != null && !next.getDeleteMarker()) {
                 deleteOlder(bucket, key, next);
-                putCurrent(bucket, key, tracker.markRestored(bucket, next));
+                putCurrent(bucket, key, promote.apply(next));
             }
         }
         ages.afterRemoval(bucket, key, row);
-        changes.recordRemoval(bucket, key, row);
-        history.recordRemoval(bucket, key, row, current);
+        return current;
     }
 
     /** Fails with ACCESS_DENIED if the version is locked. */

@@ -76,7 +76,9 @@ class ChangeReplayTest {
             RandomCommands commands = new RandomCommands(new Random(seed), model);
             for (int i = 0; i < ENTRIES; i++) {
                 for (Envelope envelope : i == 0 ? commands.firstEntry() : commands.entry(1)) {
-                    if (!(envelope.command() instanceof ChangeCommand.TrimChanges)) {
+                    // A follower cannot see past a trim, and the removal of a lost version is not logged.
+                    if (!(envelope.command() instanceof ChangeCommand.TrimChanges)
+                            && !(envelope.command() instanceof Command.DiscardVersion)) {
                         applyAndFollow(envelope);
                     }
                 }

@@ -215,6 +215,12 @@ final class ModelBucket {
         return version;
     }
 
+    void discard(Version version) {
+        of(version.info().key())
+                .removeIf(old -> old.info().version() == version.info().version());
+        keys.values().removeIf(List::isEmpty);
+    }
+
     void replace(Version old, Version by) {
         of(old.info().key())
                 .replaceAll(one -> one.info().version() == old.info().version() ? by : one);

@@ -233,6 +233,23 @@ final class ModelObjects {
         return new Deletion(current != null, Optional.of(created.versionId()), true);
     }
 
+    boolean discard(Command.DiscardVersion discard) {
+        ModelBucket bucket = buckets.all.get(discard.bucket().value());
+        Optional<Version> found = Optional.ofNullable(bucket).stream()
+                .flatMap(each -> each.all().stream())
+                .filter(each -> each.info().key().equals(discard.key()))
+                .filter(each -> each.info().version() == discard.version()
+                        && !each.info().mark().deleteMarker())
+                .findFirst();
+        if (bucket == null || found.isEmpty()) {
+            return false;
+        }
+        locks.requireFree(found.get(), false);
+        bucket.discard(found.get());
+        blobs.count(found.get().content(), -1);
+        return true;
+    }
+
     void remove(ModelBucket bucket, Version version) {
         blobs.count(bucket.remove(entry, version).content(), -1);
     }

@@ -139,6 +139,8 @@ public final class ModelState implements SimpleState {
             case Command.AmendVersion amend -> objects.amend(amend);
             case Command.PutObject put -> objects.put(put);
             case Command.DeleteObject delete -> objects.delete(delete);
+            case Command.DiscardVersion discard -> objects.discard(discard);
+            case Command.DiscardPart discard -> uploads.discard(discard);
             case Command.PutReplicaMarker put -> replicas.putMarker(put);
             case Command.AmendReplica amend -> replicas.amend(amend);
             case Command.RemoveReplica remove -> replicas.remove(remove);

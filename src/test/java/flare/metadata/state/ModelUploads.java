@@ -81,6 +81,17 @@ final class ModelUploads {
         return upload;
     }
 
+    boolean discard(Command.DiscardPart discard) {
+        Upload upload = all.get(discard.upload().id());
+        Part part = upload == null ? null : upload.parts.get(discard.number());
+        if (part == null || part.info().version() != discard.version()) {
+            return false;
+        }
+        open(discard.upload()).parts.remove(discard.number());
+        blobs.count(part.content(), -1);
+        return true;
+    }
+
     Object execute(Command<?> command) {
         if (command instanceof Command.CreateUpload create) {
             ModelBucket bucket = buckets.get(create.bucket());

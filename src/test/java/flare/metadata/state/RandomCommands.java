@@ -95,7 +95,8 @@ public final class RandomCommands {
     }
 
     private Command<?> command(long term) {
-        return switch (random.nextInt(65)) {
+        return switch (random.nextInt(66)) {
+            case 65 -> discard();
             case 59, 60, 61, 62, 63, 64 -> changes.command(term);
             case 56, 57, 58 -> replicas.command();
             case 53, 54, 55 -> new RandomIdentities(random).command();
@@ -125,6 +126,26 @@ public final class RandomCommands {
             case 31 -> copyOrRename();
             default -> uploadCommand(term);
         };
+    }
+
+    /** Returns a command that removes a version or a part, which usually exists. */
+    private Command<?> discard() {
+        List<Command<?>> choices = new ArrayList<>(List.of(new Command.DiscardVersion(ids.bucket(), ids.key(), 77)));
+        long offset = random.nextInt(5) / 4;
+        if (random.nextBoolean()) {
+            model.buckets.all.forEach((id, bucket) -> bucket.all()
+                    .forEach(version -> choices.add(new Command.DiscardVersion(
+                            new BucketId(id),
+                            version.info().key(),
+                            version.info().version() + offset))));
+        } else {
+            model.uploads
+                    .all
+                    .values()
+                    .forEach(upload -> upload.parts.forEach((number, part) -> choices.add(new Command.DiscardPart(
+                            upload.ref, number, part.info().version() + offset))));
+        }
+        return choices.get(random.nextInt(choices.size()));
     }
 
     private Command<?> session(long term) {
