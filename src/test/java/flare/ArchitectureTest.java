@@ -170,7 +170,7 @@ class ArchitectureTest {
                     .and(resideOutsideOf("flare.background.repair"))
                     .and(DescribedPredicate.not(nameMatching(".*\\.("
                             + "ReclaimReport|Rebalance|RebalanceReport"
-                            + "|Scrub|ScrubReport|DiskFsck|DiskReport|NodeMapFeed)(\\$.*)?"))));
+                            + "|Scrub|ScrubReport|DiskFsck|DiskReport|RemovalReport|NodeMapFeed)(\\$.*)?"))));
 
     /** The exceptions use only the TLS and Protobuf libraries that Ratis ships. */
     @ArchTest

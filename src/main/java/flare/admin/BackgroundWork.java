@@ -4,6 +4,7 @@ import flare.admin.json.RepairStatus;
 import flare.admin.json.WorkerStatus;
 import flare.background.repair.check.DiskReport;
 import flare.background.repair.check.ReclaimReport;
+import flare.background.repair.check.RemovalReport;
 import flare.background.repair.check.ScrubReport;
 import flare.background.repair.heal.RebalanceReport;
 import flare.model.NodeId;
@@ -50,4 +51,7 @@ public interface BackgroundWork {
      * @param repair whether to recreate missing copies
      */
     Iterator<DiskReport> compareDisks(boolean repair);
+
+    /** Lists the unreadable objects, and removes them if {@code confirmed}. Blocks like {@link #compareDisks}. */
+    Iterator<RemovalReport> removeUnreadable(boolean confirmed);
 }

@@ -36,13 +36,14 @@ import picocli.CommandLine.Spec;
             "If only one peer has problems, replace that peer (see docs/recovery.md). If all peers have "
                     + "problems, use 'flare metadata import --repair'.",
             "With --disks, compares the chunk records with the data nodes' disks in both directions. Add "
-                    + "--repair to heal missing copies."
+                    + "--repair to heal missing copies, or --remove-unreadable to give up lost data."
         },
         footerHeading = "%nExamples:%n",
         footer = {
             "  flare fsck",
             "  flare fsck --disks",
             "  flare fsck --disks --repair",
+            "  flare fsck --disks --remove-unreadable --confirm",
             "  flare fsck --json",
             "",
             "Exit status: 0 if there are no problems, or if all missing copies will be healed; 1 if "
@@ -67,11 +68,17 @@ final class FsckCommand implements Callable<Integer> {
             description = "With --disks, heal each missing copy if another copy of the chunk is verified as good.")
     private boolean repair;
 
+    @Mixin
+    private RemoveUnreadable removal;
+
     @Spec
     private CommandSpec spec;
 
     @Override
     public Integer call() throws IOException {
+        if (removal.isRequested()) {
+            return removal.run(server, disks);
+        }
         if (disks) {
             return compare();
         }
@@ -178,7 +185,7 @@ final class FsckCommand implements Callable<Integer> {
         }
     }
 
-    private static String name(Damaged damaged) {
+    static String name(Damaged damaged) {
         String key = damaged.bucket() + "/" + damaged.key();
         if (damaged.upload() != null) {
             return "part " + damaged.part() + " of upload " + damaged.upload() + " of " + key;

@@ -3,6 +3,7 @@ package flare.metadata;
 import flare.model.BlobId;
 import flare.model.BucketId;
 import flare.model.history.Author;
+import flare.model.UploadId;
 import flare.model.history.BucketHistory;
 import flare.model.history.EncryptionRules;
 import flare.model.history.HistoryChange;
@@ -68,6 +69,12 @@ public sealed interface HistoryQuery<R> extends Query.History<R> {
     record PreviewPage(List<RestoredKey> keys, List<EarlierData> data, boolean adapts, Optional<byte[]> next) {}
 
     record EarlierData(String key, long version, List<BlobRange> ranges) {}
+
+    /** Returns the data of a version in a bucket or in its history, or an empty list if the version no longer exists. */
+    record FindVersionData(long version) implements HistoryQuery<List<BlobRange>> {}
+
+    /** Like {@link FindVersionData}, for a part of an open upload. */
+    record FindPartData(UploadId upload, int number) implements HistoryQuery<List<BlobRange>> {}
 
     /** A range of the stored bytes of a blob. {@code end} is exclusive. */
     record BlobRange(BlobId blob, long offset, long end) {}

@@ -8,6 +8,7 @@ import flare.background.repair.Repair;
 import flare.background.repair.RepairControl;
 import flare.background.repair.check.DiskReport;
 import flare.background.repair.check.ReclaimReport;
+import flare.background.repair.check.RemovalReport;
 import flare.background.repair.check.ScrubReport;
 import flare.background.repair.heal.RebalanceReport;
 import flare.background.worker.Alarm;
@@ -79,6 +80,11 @@ record RepairAdmin(Repair repair, ActorSystem<?> system) implements BackgroundWo
     @Override
     public Iterator<DiskReport> compareDisks(boolean repairs) {
         return new DiskCheckLines(repair.diskCheck(repairs));
+    }
+
+    @Override
+    public Iterator<RemovalReport> removeUnreadable(boolean confirmed) {
+        return repair.removeUnreadable(confirmed);
     }
 
     @Override

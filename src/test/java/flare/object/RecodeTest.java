@@ -14,6 +14,7 @@ import flare.metadata.RecodeProgress.Obstacle;
 import flare.metadata.Referent;
 import flare.metadata.WorkerCursor;
 import flare.model.BlobId;
+import flare.model.BucketId;
 import flare.model.ByteRange;
 import flare.model.ChunkId;
 import flare.model.CiphertextSize;
@@ -325,7 +326,12 @@ class RecodeTest extends RecodeFixture {
         byte[] bytes = put("sound", LARGE);
         ChunkId chunk = new ChunkId(slices().get(0).blob(), 1);
         flare.holders(chunk).forEach(node -> node.copies.remove(chunk));
-        referents = List.of(new Referent.Version(ObjectFixture.BUCKET, ObjectKey.of("damaged"), VersionId.NULL, true));
+        referents = List.of(new Referent.Version(
+                ObjectFixture.BUCKET,
+                ObjectKey.of("damaged"),
+                VersionId.NULL,
+                true,
+                new Referent.Content(new BucketId(1), 1)));
         flare.withCoding(SCHEME);
 
         start();

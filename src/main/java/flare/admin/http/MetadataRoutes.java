@@ -40,6 +40,8 @@ final class MetadataRoutes extends AdminRoutes {
                 postJson(CONFIRM_TIME, query -> metadata.confirmTime(today(query), query.getBoolean("dry-run"))),
                 at("/admin/fsck", () -> post(() -> slow.complete(metadata.fsck()))),
                 at("/admin/fsck/disks", () -> post(() -> compareDisks(false))),
+                at("/admin/fsck/disks/unreadable", () -> post(() -> removeUnreadable(false))),
+                at("/admin/fsck/disks/remove-unreadable", () -> post(() -> removeUnreadable(true))),
                 at("/admin/fsck/disks/repair", () -> post(() -> compareDisks(true))));
     }
 
@@ -64,6 +66,10 @@ final class MetadataRoutes extends AdminRoutes {
                     .filter(ByteString::nonEmpty);
             return complete(HttpEntities.createChunked(ContentTypes.APPLICATION_OCTET_STREAM, bytes));
         });
+    }
+
+    private Route removeUnreadable(boolean confirmed) {
+        return complete(JsonLines.of(work.removeUnreadable(confirmed), KEEP_ALIVE_INTERVAL));
     }
 
     private Route compareDisks(boolean repair) {

@@ -11,6 +11,7 @@ import flare.background.repair.check.OrphanSweep;
 import flare.background.repair.check.ReclaimNow;
 import flare.background.repair.check.ReclaimReport;
 import flare.background.repair.check.ReclaimWorker;
+import flare.background.repair.check.RemovalReport;
 import flare.background.repair.check.RestartCheck;
 import flare.background.repair.check.Scrub;
 import flare.background.repair.check.UnlocatedCopies;
@@ -65,6 +66,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import java.net.URI;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -221,6 +223,12 @@ public final class Repair {
                         : Optional.empty(),
                 dependencies.metadata()::referents,
                 settings.batch());
+    }
+
+    /** Lists the unreadable objects. If {@code confirmed}, repairs what it can and removes the others. */
+    public Iterator<RemovalReport> removeUnreadable(boolean confirmed) {
+        return new UnreadableRemoval(
+                metadata, diskCheck(confirmed), new ReadabilityCheck(metadata, verifier()::verify), confirmed);
     }
 
     private CopyVerifier verifier() {

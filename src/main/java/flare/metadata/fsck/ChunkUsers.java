@@ -124,7 +124,8 @@ public final class ChunkUsers {
                         new BucketName(bucket.getName()),
                         ObjectKey.of(key),
                         ValueCodec.id(row),
-                        family == Family.OBJECT));
+                        family == Family.OBJECT,
+                        new Referent.Content(new BucketId(bucket.getId()), row.getVersion())));
             }
         });
     }
@@ -134,7 +135,8 @@ public final class ChunkUsers {
             if (versions.contains(record.getOwned())) {
                 found.add(new Referent.InHistory(
                         new BucketName(history.getName()),
-                        ObjectKey.of(record.getKey().toByteArray())));
+                        ObjectKey.of(record.getKey().toByteArray()),
+                        new Referent.Content(new BucketId(history.getBucket()), record.getOwned())));
             }
         });
     }
@@ -144,15 +146,13 @@ public final class ChunkUsers {
             while (scan.next() && found.size() < limit) {
                 PartRow part = EntryBatch.parse(Family.PART, scan.value(), PartRow.parser());
                 if (overlaps(part.getExtents())) {
-                    part(
-                            new UploadId(ByteBuffer.wrap(scan.key()).getLong()),
-                            part.getInfo().getNumber());
+                    part(new UploadId(ByteBuffer.wrap(scan.key()).getLong()), part);
                 }
             }
         }
     }
 
-    private void part(UploadId upload, int number) {
+    private void part(UploadId upload, PartRow part) {
         UploadIdRow row = new UploadRows(rows).byId(upload);
         if (row == null) {
             return;
@@ -160,7 +160,14 @@ public final class ChunkUsers {
         BucketRow bucket = rows.read(Family.BUCKET, Keys.number(row.getBucket()), BucketRow.parser());
         if (bucket != null) {
             ObjectKey key = ObjectKey.of(row.getKey().toByteArray());
-            found.add(new Referent.Part(new BucketName(bucket.getName()), key, upload, number));
+            var content = new Referent.Content(
+                    new BucketId(bucket.getId()), part.getInfo().getVersion());
+            found.add(new Referent.Part(
+                    new BucketName(bucket.getName()),
+                    key,
+                    upload,
+                    part.getInfo().getNumber(),
+                    content));
         }
     }
 }

@@ -18,6 +18,7 @@ import flare.metadata.wire.HistoryJobRow;
 import flare.metadata.wire.HistoryJobRowOrBuilder;
 import flare.metadata.wire.HistoryRow;
 import flare.metadata.wire.ObjectRow;
+import flare.metadata.wire.PartRow;
 import flare.metadata.wire.PositionRow;
 import flare.model.BlobId;
 import flare.model.BucketId;
@@ -40,6 +41,8 @@ import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 /** Runs queries about bucket history on one snapshot. */
 final class HistoryQueries {
     static final HandlerTable<HistoryQueries> HANDLERS = new HandlerTable<HistoryQueries>()
+            .onQuery(HistoryQuery.FindVersionData.class, HistoryQueries::versionData)
+            .onQuery(HistoryQuery.FindPartData.class, HistoryQueries::partData)
             .onQuery(HistoryQuery.ListHistories.class, HistoryQueries::list)
             .onQuery(
                     HistoryQuery.GetHistory.class,
@@ -177,6 +180,16 @@ final class HistoryQueries {
                     }
                 });
         return new HistoryQuery.PreviewPage(keys, data, adapts.get(), scanned.next());
+    }
+
+    private List<HistoryQuery.BlobRange> versionData(HistoryQuery.FindVersionData find) {
+        return blobRanges(rows.readOr(Family.EXTENTS, Keys.number(find.version()), ExtentsRow.getDefaultInstance()));
+    }
+
+    private List<HistoryQuery.BlobRange> partData(HistoryQuery.FindPartData find) {
+        byte[] key = Keys.part(find.upload(), find.number());
+        return blobRanges(
+                rows.readOr(Family.PART, key, PartRow.getDefaultInstance()).getExtents());
     }
 
     private static List<HistoryQuery.BlobRange> blobRanges(ExtentsRow extents) {

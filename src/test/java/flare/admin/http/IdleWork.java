@@ -6,6 +6,7 @@ import flare.admin.json.WorkerStatus;
 import flare.background.housekeeping.LifecycleReport;
 import flare.background.repair.check.DiskReport;
 import flare.background.repair.check.ReclaimReport;
+import flare.background.repair.check.RemovalReport;
 import flare.background.repair.check.ScrubReport;
 import flare.background.repair.heal.RebalanceReport;
 import flare.model.Fault;
@@ -130,5 +131,10 @@ final class IdleWork implements BackgroundWork {
 
     private static CompletionStage<ScrubReport> scrub(ScrubReport.State state) {
         return CompletableFuture.completedStage(new ScrubReport(state, true, null, null, 7, 70, 100, null));
+    }
+
+    @Override
+    public Iterator<RemovalReport> removeUnreadable(boolean confirmed) {
+        return List.of(new RemovalReport(true, null, List.of())).iterator();
     }
 }

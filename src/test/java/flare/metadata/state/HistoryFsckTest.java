@@ -131,7 +131,11 @@ class HistoryFsckTest extends HistoryFixture {
 
         List<Referent> users = state.read(rows -> new ChunkUsers(rows, 10).of(Set.of(chunk)));
 
-        assertThat(users).containsExactly(new Referent.InHistory(NAME, KEY));
+        assertThat(users)
+                .singleElement()
+                .isInstanceOf(Referent.InHistory.class)
+                .returns(NAME, Referent::bucket)
+                .returns(KEY, Referent::key);
     }
 
     private void repair(String expectedProblem, Consumer<EntryBatch> damage) throws IOException {

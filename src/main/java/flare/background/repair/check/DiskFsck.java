@@ -129,6 +129,26 @@ public final class DiskFsck {
                 damaged.stream().map(DiskReport.Damaged::of).toList());
     }
 
+    /** Returns the objects that the latest step has found. */
+    public List<Referent> damaged() {
+        return damaged;
+    }
+
+    /** Returns the nodes that could not be checked so far, and that are not declared lost. */
+    public List<NodeId> absentNodes() {
+        return walks.stream()
+                .filter(walk -> walk.failure().isPresent() && !walk.isDeclaredLost())
+                .map(InventoryWalk::id)
+                .toList();
+    }
+
+    /** Returns the reason why {@link #damaged} may have left out some objects. */
+    public Optional<String> omission() {
+        return comparison.unanswered > 0
+                ? Optional.of("a data node could not check some of its copies")
+                : findings.lostChunks.failure();
+    }
+
     private List<String> notAsked() {
         List<String> notAsked = new ArrayList<>();
         walks.forEach(walk -> walk.failure().ifPresent(notAsked::add));

@@ -67,7 +67,7 @@ public record DiskReport(
             @Nullable String upload,
             int part) {
 
-        static Damaged of(Referent referent) {
+        public static Damaged of(Referent referent) {
             if (referent instanceof Referent.Version of) {
                 return new Damaged(
                         of.bucket().value(), of.key().toString(), of.version().toString(), of.newest(), null, 0);

@@ -44,6 +44,11 @@ final class InventoryWalk {
         return usage.node().id();
     }
 
+    /** Returns true if the node is LOST for a better reason than a timeout, after which it may well return. */
+    boolean isDeclaredLost() {
+        return usage.node().state() == NodeState.LOST && !usage.timedOut();
+    }
+
     Optional<String> failure() {
         return failure;
     }

@@ -35,7 +35,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class RestartCheck implements Worker {
 
-    private static final String NAME = "start-check";
+    public static final String NAME = "start-check";
 
     private static final Logger LOG = LoggerFactory.getLogger(RestartCheck.class);
 
@@ -67,6 +67,9 @@ public final class RestartCheck implements Worker {
 
     /** The checked nodes that may still hold their trash for repair. */
     private final Set<NodeId> holdingTrash = new HashSet<>();
+
+    /** The start number of this worker. A request to start it ends all backoffs. */
+    private long lastRequest;
 
     private long polls;
     private boolean allResponded;
@@ -134,6 +137,14 @@ public final class RestartCheck implements Worker {
     /** Returns the nodes that have restarted since their last complete check, except those that are in backoff. */
     private Map<NodeId, Visit> findRestarted() {
         polls++;
+        long request = waits.isEmpty()
+                ? lastRequest
+                : metadata.read(new Query.GetWorker(NAME)).started();
+        // The chunks of removed objects count as missing until reclaim has freed their blobs.
+        if (request != lastRequest && metadata.read(new Query.GetCounts()).deadBlobs() == 0) {
+            lastRequest = request;
+            waits.replaceAll((node, wait) -> new Wait(wait.start, polls, wait.polls));
+        }
         allResponded = true;
         Map<NodeId, Called> called = new TreeMap<>();
         for (Query.NodeUsage usage : metadata.read(new Query.ListNodes())) {

@@ -11,6 +11,7 @@ import flare.metadata.Metadata;
 import flare.metadata.Query;
 import flare.metadata.Referent;
 import flare.model.BlobId;
+import flare.model.BucketId;
 import flare.model.BucketName;
 import flare.model.ChunkId;
 import flare.model.Fault;
@@ -83,7 +84,8 @@ class DiskFsckTest {
         world.put("deleted", 1, 2, 1, 2);
         world.delete("deleted");
         world.metadata.renew();
-        Referent object = new Referent.InHistory(new BucketName("bucket"), ObjectKey.of("a"));
+        Referent object = new Referent.InHistory(
+                new BucketName("bucket"), ObjectKey.of("a"), new Referent.Content(new BucketId(1), 1));
         world.referents = (chunks, limit) ->
                 CompletableFuture.completedStage(chunks.equals(Set.of(placeholder)) ? List.of(object) : List.of());
         Metadata withoutLocations = new ForwardingMetadata(() -> world.metadata) {
@@ -207,7 +209,10 @@ class DiskFsckTest {
     }
 
     private static Referent userOf(ChunkId chunk) {
-        return new Referent.InHistory(new BucketName("bucket"), ObjectKey.of(Integer.toString(chunk.ordinal())));
+        return new Referent.InHistory(
+                new BucketName("bucket"),
+                ObjectKey.of(Integer.toString(chunk.ordinal())),
+                new Referent.Content(new BucketId(1), 1));
     }
 
     @Test
