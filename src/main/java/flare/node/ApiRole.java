@@ -132,7 +132,8 @@ final class ApiRole {
         MemoryBudget heap = new MemoryBudget(settings.object().clientBudget());
         ObjectsFactory objectsFactory = new ObjectsFactory(system, settings, metrics, disks, opened, shutdown);
         ObjectEnvironment environment = objectsFactory.environment(local, secret, cluster, nodes, heap);
-        StreamingObjectService objects = new StreamingObjectService(environment);
+        StreamingObjectService objects =
+                new StreamingObjectService(environment, repairFactory.listingGuard(nodes)::check);
         ReplicationFactory replication = new ReplicationFactory(system, settings, metrics, metadata, objects);
         InitialDisks initialDisks = new InitialDisks(settings, nodes.map(), local::listedDisks);
         ProtectionFactory protection = new ProtectionFactory(settings, opened, nodes);

@@ -4,6 +4,7 @@ import flare.background.history.HistoryJobWorker;
 import flare.background.history.HistoryTrimWorker;
 import flare.background.housekeeping.ChangeLogMetrics;
 import flare.background.housekeeping.TrimWorker;
+import flare.background.repair.ListingGuard;
 import flare.background.repair.ReadabilityCheck;
 import flare.background.repair.Repair;
 import flare.background.worker.BlockingMetadata;
@@ -11,6 +12,7 @@ import flare.background.worker.DeferredWorker;
 import flare.background.worker.Worker;
 import flare.config.Settings;
 import flare.data.DataNode;
+import flare.data.health.NodeView;
 import flare.data.wire.DataNodeClients;
 import flare.metadata.StoreFlag;
 import flare.node.process.Await;
@@ -143,6 +145,13 @@ final class RepairFactory {
         // A job would skip the objects whose data has not been fetched yet.
         otherWorkers.add(deferred(
                 StoreFlag.FETCHING_DATA, term -> new HistoryJobWorker(metadata, readability, System::nanoTime)));
+    }
+
+    ListingGuard listingGuard(KnownNodes nodes) {
+        return new ListingGuard(
+                new BlockingMetadata(opened.metadata(), settings.repair().callTimeout()),
+                readability(system, settings, opened, nodes),
+                node -> nodes.map().find(node).filter(NodeView::responding).isEmpty());
     }
 
     static ReadabilityCheck readability(

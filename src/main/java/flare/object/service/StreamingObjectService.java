@@ -37,6 +37,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Consumer;
@@ -53,8 +54,16 @@ public final class StreamingObjectService implements ObjectService {
     private final ReadPath reads;
     private final DamageReport damage;
     private final KeyRing keys;
+    private final Function<List<ObjectInfo>, CompletionStage<Void>> listingCheck;
 
     public StreamingObjectService(ObjectEnvironment environment) {
+        this(environment, page -> CompletableFuture.completedFuture(null));
+    }
+
+    /** @param listingCheck receives each page of a listing, and fails if clients must not see that page */
+    public StreamingObjectService(
+            ObjectEnvironment environment, Function<List<ObjectInfo>, CompletionStage<Void>> listingCheck) {
+        this.listingCheck = listingCheck;
         this.environment = environment;
         ObjectMetrics metrics = new ObjectMetrics(environment.meters());
         this.buckets = new Buckets(environment.metadata());
@@ -194,7 +203,9 @@ public final class StreamingObjectService implements ObjectService {
                         request.bucket(),
                         id -> environment
                                 .metadata()
-                                .read(new Query.ListVersions(id, request.prefix(), request.delimiter(), after, limit))))
+                                .read(new Query.ListVersions(id, request.prefix(), request.delimiter(), after, limit))
+                                .thenCompose(page ->
+                                        listingCheck.apply(page.versions()).thenApply(checked -> page))))
                 .thenApply(
                         page -> request.limit() == 0 ? new VersionPage(List.of(), List.of(), Optional.empty()) : page);
     }
@@ -260,6 +271,7 @@ public final class StreamingObjectService implements ObjectService {
                 id -> environment
                         .metadata()
                         .read(new Query.ListObjects(
-                                id, request.prefix(), request.delimiter(), request.after(), request.limit()))));
+                                id, request.prefix(), request.delimiter(), request.after(), request.limit()))
+                        .thenCompose(page -> listingCheck.apply(page.objects()).thenApply(checked -> page))));
     }
 }
