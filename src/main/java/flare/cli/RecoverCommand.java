@@ -151,8 +151,7 @@ final class RecoverCommand implements Runnable {
     static void printNextSteps(PrintWriter out) {
         out.println("next      " + OTHER_MACHINES);
         out.println("          Start the server as usual, and run 'flare fsck --disks --repair'.");
-        out.println(
-                "          It recovers chunks from the trash. If data is lost, see 'flare fsck --disks --remove-unreadable'.");
+        out.println("          It recovers chunks from the trash.");
         out.println("          Check the data ('flare fsck', 'flare scrub start'), and then run");
         out.println("          'flare repair resume --orphans'. Until then, nothing is deleted from the disks.");
     }

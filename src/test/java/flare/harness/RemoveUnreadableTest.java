@@ -129,7 +129,7 @@ class RemoveUnreadableTest {
     }
 
     @Test
-    void recoversFromTheTrashBeforeItRemovesAnything() throws IOException {
+    void recoversChunksBeforeItRemovesAnything() throws IOException {
         send("PUT", "object/key", LARGE);
         run(0, "metadata export " + backup);
         List<Path> stored = largeChunks();
@@ -137,6 +137,10 @@ class RemoveUnreadableTest {
         eventually(() -> assertThat(stored).isNotEmpty().noneMatch(Files::exists));
         server.close();
         importAndStart();
+        eventually(() -> assertThat(stored).allMatch(Files::exists));
+        // The start has recovered the chunk from the trash. Only the command can recover it a second time.
+        Files.move(stored.getFirst(), Path.of(stored.getFirst() + ".corrupt"));
+        eventually(() -> assertThat(run(1, LIST)).contains("unreadable: object/key"));
 
         assertThat(run(0, REMOVE)).contains("No object is unreadable");
         assertThat(send("GET", "object/key", "")).isEqualTo(LARGE);

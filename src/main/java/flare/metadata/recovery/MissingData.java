@@ -138,6 +138,7 @@ final class MissingData {
                         lines.add("  " + (object.bucket() + "/" + object.key()).replaceAll("\\p{Cntrl}", "?")));
         lines.add("Import a newer backup if you have one. After the start, 'flare fsck --disks --repair' lists "
                 + (objects.size() > MAX_NAMES ? "all of them." : "them too."));
+        lines.add("If the data is gone for good, run 'flare fsck --disks --remove-unreadable'.");
         return lines;
     }
 }
