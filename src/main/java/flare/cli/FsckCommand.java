@@ -3,6 +3,7 @@ package flare.cli;
 import flare.admin.json.FsckResult;
 import flare.background.repair.check.DiskReport;
 import flare.background.repair.check.DiskReport.Damaged;
+import flare.cli.backup.DestinationOptions;
 import flare.cli.common.AdminConnection;
 import flare.cli.common.CommandFailedException;
 import flare.cli.common.ExitCode;
@@ -43,6 +44,7 @@ import picocli.CommandLine.Spec;
             "  flare fsck",
             "  flare fsck --disks",
             "  flare fsck --disks --repair",
+            "  flare fsck --disks --repair --from /mnt/nas/flare --key backup.key",
             "  flare fsck --disks --remove-unreadable --confirm",
             "  flare fsck --json",
             "",
@@ -68,6 +70,15 @@ final class FsckCommand implements Callable<Integer> {
             description = "With --disks, heal each missing copy if another copy of the chunk is verified as good.")
     private boolean repair;
 
+    @Option(
+            names = "--from",
+            paramLabel = "DEST",
+            description = "With --repair, fetch the data that is lost from the newest whole-store backup at DEST.")
+    private @Nullable String backup;
+
+    @Mixin
+    private DestinationOptions destination;
+
     @Mixin
     private RemoveUnreadable removal;
 
@@ -76,6 +87,9 @@ final class FsckCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
+        if (backup != null) {
+            fetchLostData(backup);
+        }
         if (removal.isRequested()) {
             return removal.run(server, disks);
         }
@@ -101,6 +115,18 @@ final class FsckCommand implements Callable<Integer> {
                 + (result.problems() > result.first().size()
                         ? " (the first " + result.first().size() + " are shown)"
                         : ""));
+    }
+
+    /** Tries the disks first, so that the backup supplies only what they cannot. The last comparison reports the result. */
+    private void fetchLostData(String from) throws IOException {
+        if (!disks || !repair || removal.isRequested()) {
+            throw new ParameterException(
+                    spec.commandLine(), "--from requires --disks and --repair. Run --remove-unreadable afterward.");
+        }
+        destination.requirePrivateKey();
+        if (!server.read(readResult(), DiskReport.class).damaged().isEmpty()) {
+            destination.repair(server, from);
+        }
     }
 
     private int compare() throws IOException {

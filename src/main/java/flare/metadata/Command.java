@@ -724,7 +724,8 @@ public sealed interface Command<R> {
      * is unreferenced or already has a successor, or if recoding was canceled. Fails with INVALID_ARGUMENT if the sizes
      * differ or the successor lacks a copy or a shard, and with UNAVAILABLE like {@link PutObject}.
      *
-     * @param fromBackup true if the bytes come from a backup, in which case a canceled recode does not matter
+     * @param fromBackup true if the bytes come from a backup, in which case a canceled recode does not matter. The
+     *     successor may then have no copies at all, which records that the bytes are lost.
      */
     record AddSuccessor(BlobId blob, NewContent.Blob successor, long term, boolean fromBackup)
             implements Command<Done> {}

@@ -383,7 +383,7 @@ public sealed interface Query<R> {
      * @param references the reference count of {@code blob}
      * @param latest the last blob in the chain of successors, or {@code blob} itself if it has no successor
      * @param coding the scheme of {@code latest}, or empty if it is replicated
-     * @param origin the first blob that had the bytes of {@code blob}
+     * @param origin the id by which backups know the bytes
      */
     record ScannedSlice(
             SlicePosition position,

@@ -224,7 +224,7 @@ final class ApiRole {
             newStore.awaitComplete(wait -> adminPort.serveDuring(wait, admin, doctor));
             protection.awaitRedundancy(repair);
             if (opened.initial().fetchesData()) {
-                adminPort.serveDuring(() -> storeBackups.awaitData(launch), admin, doctor);
+                adminPort.serveDuring(() -> storeBackups.awaitData(launch, admin.status()), admin, doctor);
             }
             return true;
         });

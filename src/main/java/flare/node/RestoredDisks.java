@@ -6,6 +6,7 @@ import flare.metadata.FsckRepair;
 import flare.metadata.StoreFlag;
 import flare.metadata.recovery.PortableImport;
 import flare.metadata.recovery.StoppedDisks;
+import flare.node.disks.EmptyDisks;
 import flare.node.startup.ClusterInitializer;
 import flare.object.ExportedKeys;
 import flare.sync.backup.MetadataFetch;
@@ -50,6 +51,7 @@ final class RestoredDisks {
         Manifest backup;
         if (used.isEmpty()) {
             requireUnusedDataDir();
+            EmptyDisks.requireUsable(settings);
             backup = request.repository().select(request.number());
         } else if (marker.isEmpty()) {
             throw new IOException(used.get() + " belongs to a store. A restore needs empty directories");

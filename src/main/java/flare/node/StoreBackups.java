@@ -1,5 +1,6 @@
 package flare.node;
 
+import flare.admin.ProcessStatus;
 import flare.admin.backup.BackupAdministration;
 import flare.background.worker.BlockingMetadata;
 import flare.background.worker.Worker;
@@ -14,6 +15,7 @@ import flare.sync.backup.StoreAccess;
 import flare.util.Lazy;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.List;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -22,13 +24,14 @@ import org.slf4j.LoggerFactory;
 final class StoreBackups {
 
     private static final Logger LOG = LoggerFactory.getLogger(StoreBackups.class);
-    private static final Duration POLL_PAUSE = Duration.ofMillis(500);
-    private static final int POLLS_PER_MESSAGE = 60;
+    private static final Duration POLL_PAUSE = Duration.ofMillis(200);
+    private static final int POLLS_PER_MESSAGE = 150;
     private static final String WAITING =
             "is waiting for 'flare backup restore' to fetch the object data. If that command"
                     + " has ended, stop the server on its machine, and run it again";
 
     private final OpenedMetadata opened;
+    private final KnownNodes nodes;
     private final StoreAccess store;
     private final Lazy<BackupAdministration> administration;
 
@@ -39,6 +42,7 @@ final class StoreBackups {
             KnownNodes nodes,
             StreamingObjectService objects) {
         this.opened = opened;
+        this.nodes = nodes;
         this.store = new StoreAccess(
                 new BlockingMetadata(opened.metadata(), settings.repair().callTimeout()),
                 () -> opened.metadata().session().pin(),
@@ -58,8 +62,9 @@ final class StoreBackups {
     }
 
     /** Fetches the data if this process runs the restore. Any other process waits without a time limit. */
-    void awaitData(Launch launch) {
+    void awaitData(Launch launch, ProcessStatus status) {
         if (launch.restore().isPresent()) {
+            awaitReadiness(status);
             opened.setStep("is fetching the object data from a backup");
             launch.restore().get().accept(store);
             StartupRequests requests = new StartupRequests("Finishing the restore", opened::step);
@@ -73,6 +78,22 @@ final class StoreBackups {
             Await.pause(POLL_PAUSE);
         }
         opened.setStep("is opening its ports");
+    }
+
+    /** Waits for the data nodes and the coding scheme, which the first write would otherwise lack. */
+    private void awaitReadiness(ProcessStatus status) {
+        for (int polls = 1; ; polls++) {
+            nodes.refresh();
+            List<String> reasons =
+                    status.notReadyReasons().toCompletableFuture().join();
+            if (reasons.isEmpty()) {
+                return;
+            }
+            if (polls % POLLS_PER_MESSAGE == 0) {
+                LOG.warn("The restore is waiting, because {}", reasons.getFirst());
+            }
+            Await.pause(POLL_PAUSE);
+        }
     }
 
     private boolean isFetching() {

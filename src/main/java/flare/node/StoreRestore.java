@@ -2,6 +2,8 @@ package flare.node;
 
 import flare.cli.backup.StoreRestorer;
 import flare.config.UncheckedSettings;
+import flare.metadata.Command;
+import flare.metadata.WorkerCursor;
 import flare.metadata.recovery.MetadataImport;
 import flare.model.text.Plurals;
 import flare.node.process.ShutdownStack;
@@ -30,6 +32,7 @@ final class StoreRestore {
     private final RestoredDisks disks;
     private final Meter meter;
     private final PrintWriter out;
+    private boolean hasFetched;
 
     StoreRestore(StoreRestorer.Request request, ServerSetup setup, Meter meter, PrintWriter out) {
         this.request = request;
@@ -56,19 +59,30 @@ final class StoreRestore {
             throw e.getCause();
         }
         disks.finish();
+        if (!hasFetched) {
+            throw new IOException(
+                    "an earlier run has already finished, so the directories hold a store. Nothing was changed");
+        }
         return backup;
     }
 
     private void fetch(StoreAccess store, Manifest backup) {
+        hasFetched = true;
         try {
-            BlobFetch.Result result = new BlobFetch(
-                            store, BlobFetch.placeholders(store.metadata()), disks.scratch(), meter)
-                    .run(request.repository(), request.key(), backup);
+            BlobFetch fetch = new BlobFetch(store, BlobFetch.unfetched(store.metadata()), disks.scratch(), meter);
+            BlobFetch.Result result = fetch.run(request.repository(), request.key(), backup);
             result.damage().forEach(problem -> out.println("damaged: " + problem));
-            if (result.left() > 0) {
+            if (result.left() > 0 && !request.skipsDamaged()) {
                 throw new IOException("the backup lacks the data of " + Plurals.count(result.left(), "blob")
-                        + ". Replace the damaged files and run this command again, or add --skip-damaged to remove the"
-                        + " objects that use them");
+                        + ". Replace the damaged files and run this command again, or add --skip-damaged to restore"
+                        + " everything else");
+            }
+            if (result.left() > 0) {
+                // As after a metadata import, this makes the listings of unreadable objects fail.
+                store.metadata().submit(new Command.ControlWorker(WorkerCursor.RECLAIM, Command.WorkerAction.PAUSE));
+                fetch.giveUp();
+                out.println("Some objects are unreadable. After the start, remove them with 'flare fsck --disks"
+                        + " --remove-unreadable', and run 'flare repair resume --orphans'.");
             }
         } catch (IOException e) {
             throw new UncheckedIOException(e);

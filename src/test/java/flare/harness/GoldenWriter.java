@@ -157,7 +157,7 @@ record GoldenWriter(GoldenStore store, Path directory, MockProvider provider) {
         return server;
     }
 
-    private static void pack(Path directory, Path archive) throws IOException {
+    static void pack(Path directory, Path archive) throws IOException {
         try (ZipOutputStream zip = new ZipOutputStream(Files.newOutputStream(archive), StandardCharsets.UTF_8);
                 Stream<Path> found = Files.walk(directory)) {
             zip.setLevel(Deflater.BEST_COMPRESSION);

@@ -7,6 +7,7 @@ import flare.background.worker.BlockingMetadata;
 import flare.metadata.Command;
 import flare.metadata.FeatureLevel;
 import flare.metadata.HistoryQuery;
+import flare.metadata.Query;
 import flare.metadata.StoreFlag;
 import flare.metadata.WorkerCursor;
 import flare.metadata.backup.BackupException;
@@ -29,6 +30,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -233,7 +235,12 @@ public final class BackupAdministration {
         }
     }
 
-    private Set<BlobId> findUnreadable(Map<BlobId, Long> sizes) {
+    private Set<BlobId> findUnreadable(List<Query.ScannedSlice> slices) {
+        Map<BlobId, Long> sizes = new HashMap<>();
+        for (Query.ScannedSlice slice : slices) {
+            sizes.put(slice.blob(), slice.size());
+            sizes.put(slice.latest(), slice.size());
+        }
         List<BlobId> blobs = List.copyOf(sizes.keySet());
         List<HistoryQuery.EarlierData> data = new ArrayList<>();
         for (BlobId blob : blobs) {

@@ -200,9 +200,7 @@ abstract class BackupReading implements Callable<Integer> {
         @Option(names = "--advertise", paramLabel = "HOST", description = "This machine's name, as for 'flare server'.")
         private @Nullable String advertise;
 
-        @Option(
-                names = "--skip-damaged",
-                description = "Remove and name the objects whose data is damaged in the backup.")
+        @Option(names = "--skip-damaged", description = "Finish even if the backup lacks the data of some objects.")
         private boolean skipsDamaged;
 
         @Override

@@ -107,8 +107,8 @@ public final class DestinationOptions {
                 run.startOver));
     }
 
-    /** Asks the server to replace its unreadable data with that in the newest backup. Returns false if some is left. */
-    public boolean repair(AdminConnection server, String destination) {
+    /** Asks the server to replace its unreadable data with that in the newest backup. */
+    public void repair(AdminConnection server, String destination) {
         byte[] response = server.postAndWait(
                 "/admin/backup/repair",
                 request(server, destination, privateKey().privatePem(), new RunOptions(), 0));
@@ -118,7 +118,6 @@ public final class DestinationOptions {
             out.println("Fetched " + (result.found() - result.left()) + " of "
                     + Text.count(result.found(), "unreadable blob") + " from the backup");
         });
-        return result.left() == 0;
     }
 
     /** Fails for a missing or wrong kind of key, before a long check that would be useless without it. */

@@ -17,7 +17,7 @@ public interface StoreRestorer {
     /**
      * @param number the backup to restore, or empty for the newest
      * @param directories as for {@code flare server}, like {@code peers} and {@code advertise}
-     * @param skipsDamaged true to remove the objects whose data is damaged in the backup
+     * @param skipsDamaged true to finish even if the backup lacks the data of some objects
      */
     record Request(
             Repository repository,

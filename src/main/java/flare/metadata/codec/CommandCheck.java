@@ -109,8 +109,15 @@ public final class CommandCheck {
     }
 
     /** Checks a blob that replaces stored data. Unlike an upload, it must have all of its copies or shards (E7). */
-    static void successor(Command.NewContent.Blob blob) {
-        content(blob, blob(blob));
+    static void successor(Command.NewContent.Blob blob, boolean mayBeLost) {
+        long size = blob(blob);
+        if (mayBeLost
+                && size > 0
+                && !blob.isCoded()
+                && blob.chunks().stream().allMatch(chunk -> chunk.nodes().isEmpty())) {
+            return;
+        }
+        content(blob, size);
         for (ChunkRecord chunk : blob.chunks()) {
             require(
                     chunk.nodes().size() >= blob.wantedCopies(),

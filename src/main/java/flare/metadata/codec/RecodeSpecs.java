@@ -10,7 +10,7 @@ final class RecodeSpecs {
 
     static final List<CommandSpec<?, ?>> ALL = List.of(
             CommandSpec.of(Command.AddSuccessor.class, Operation::getAddSuccessor)
-                    .checked(add -> CommandCheck.successor(add.successor()))
+                    .checked(add -> CommandCheck.successor(add.successor(), add.fromBackup()))
                     .since(add -> add.fromBackup() ? FeatureLevel.STORE_BACKUPS : FeatureLevel.BASELINE)
                     .with(CommandSpec.Trait.GROWS),
             CommandSpec.of(Command.ReplaceBlobs.class, Operation::getReplaceBlobs)

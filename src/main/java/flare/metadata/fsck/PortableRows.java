@@ -117,7 +117,7 @@ public final class PortableRows implements StoreSnapshot {
     private Blob blobOf(SliceRow slice) {
         BlobId id = BlobRows.blobOf(slice);
         BlobRow blob = BlobRows.row(rows, id);
-        return new Blob(BlobRows.origin(id, blob), id, blob.getSize());
+        return new Blob(BlobRows.origin(rows, id, blob), id, blob.getSize());
     }
 
     @Override

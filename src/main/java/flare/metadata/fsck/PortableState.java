@@ -34,8 +34,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Builds the metadata of a store without disks from the segments of {@link PortableRows}. Each blob becomes a
- * placeholder: it has its size and its references, but no chunks.
+ * Builds the metadata of a store without disks from the segments of {@link PortableRows}. Each blob is
+ * unfetched: it has its size and its references, but no chunks.
  */
 public final class PortableState {
 

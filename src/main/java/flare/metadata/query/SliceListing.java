@@ -56,6 +56,6 @@ final class SliceListing {
                 blob.getReferences(),
                 latestId,
                 latest.hasCoding() ? Optional.of(CodingCodec.decode(latest.getCoding())) : Optional.empty(),
-                BlobRows.origin(id, blob));
+                BlobRows.origin(rows, id, blob));
     }
 }

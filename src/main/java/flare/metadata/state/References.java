@@ -1,11 +1,13 @@
 package flare.metadata.state;
 
+import flare.metadata.FeatureLevel;
 import flare.metadata.codec.ValueCodec;
 import flare.metadata.rows.BlobRows;
 import flare.metadata.rows.EntryBatch;
 import flare.metadata.rows.Extents;
 import flare.metadata.rows.Family;
 import flare.metadata.rows.Keys;
+import flare.metadata.rows.MetaRows;
 import flare.metadata.rows.StoredBytes;
 import flare.metadata.rows.StripeTally;
 import flare.metadata.wire.BlobRow;
@@ -112,16 +114,16 @@ final class References {
         BlobRow changed = row.build();
         batch.put(Family.BLOB, key, changed);
         batch.space().blob(key, blob, changed);
-        if (references == 0 && blob.getChunks() == 0) {
-            deletePlaceholder(key, changed);
+        if (references == 0 && blob.getChunks() == 0 && MetaRows.featureLevel(batch) >= FeatureLevel.STORE_BACKUPS) {
+            deleteUnfetched(key, changed);
         } else if (references == 0) {
             batch.put(Family.DEAD, key, DeadRow.getDefaultInstance());
             batch.counters().setDeadBlobs(batch.counters().getDeadBlobs() + 1);
         }
     }
 
-    /** A placeholder has no copies, so nothing has to be reclaimed before its row is deleted. */
-    private void deletePlaceholder(byte[] key, BlobRow blob) {
+    /** An unfetched blob has no copies, so nothing has to be reclaimed before its row is deleted. */
+    private void deleteUnfetched(byte[] key, BlobRow blob) {
         batch.delete(Family.BLOB, key);
         batch.space().blob(key, blob, null);
         batch.counters().setBlobs(batch.counters().getBlobs() - 1);

@@ -62,7 +62,7 @@ final class Successors {
         objects.content().createBlob(add.successor(), old.getSize(), 0);
         if (entry.hasLevel(FeatureLevel.STORE_BACKUPS)) {
             BlobId id = add.successor().id();
-            BlobIdValue origin = ValueCodec.encode(BlobRows.origin(add.blob(), old));
+            BlobIdValue origin = ValueCodec.encode(BlobRows.origin(batch, add.blob(), old));
             batch.put(
                     Family.BLOB,
                     Keys.blob(id),
@@ -104,7 +104,7 @@ final class Successors {
         }
         if (added.getSlicesCount() > 0) {
             boolean counted = batch.space().isCounted(Family.EXTENTS, key);
-            // No metadata backup refers to a placeholder, so its replacement outdates none.
+            // No metadata backup refers to an unfetched blob, so its replacement outdates none.
             if (BlobRows.row(batch, BlobRows.blobOf(removed.getSlices(0))).getChunks() > 0) {
                 workers.blobsReplaced();
             }

@@ -1,6 +1,7 @@
 package flare.node.disks;
 
 import flare.StartFailedException;
+import flare.config.Settings;
 import flare.data.store.StoreFiles;
 import java.nio.file.Path;
 import java.util.Comparator;
@@ -104,6 +105,10 @@ final class DiskRules {
             return;
         }
         rejectNew(contents, (path, content) -> !hasOwnVolume(path, contents));
+    }
+
+    static Path defaultDisk(Settings settings) {
+        return settings.node().dataDir().resolve("disk1").toAbsolutePath().normalize();
     }
 
     private static void rejectNew(Map<Path, DiskContent> contents, BiPredicate<Path, DiskContent> isUnmounted) {

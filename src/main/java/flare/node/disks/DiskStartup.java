@@ -116,9 +116,7 @@ final class DiskStartup {
         former.forEach(FormerStore::requireStopped);
         if ((!settings.node().peers().isEmpty() || !former.isEmpty())
                 && settings.data().requireMounts()) {
-            DiskRules.rejectUnmounted(
-                    contents,
-                    settings.node().dataDir().resolve("disk1").toAbsolutePath().normalize());
+            DiskRules.rejectUnmounted(contents, DiskRules.defaultDisk(settings));
         }
         if (settings.data().requireMounts()) {
             DiskRules.rejectMissingMountPoint(contents);

@@ -1,11 +1,14 @@
 package flare.object.service;
 
 import flare.chunk.CrcCombiner;
+import flare.config.ObjectSettings;
 import flare.metadata.ClusterSettings;
 import flare.metadata.Command;
 import flare.metadata.Extent;
 import flare.metadata.Metadata;
+import flare.metadata.Session;
 import flare.model.BlobId;
+import flare.model.ChunkId;
 import flare.model.Fault;
 import flare.model.FlareException;
 import flare.model.layout.BlobRewrite;
@@ -19,6 +22,7 @@ import flare.object.read.ReadPath;
 import flare.object.write.WritePath;
 import flare.util.Futures;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
@@ -105,6 +109,22 @@ public final class BlobRewriter {
             BlobId blob, long size, Source<ByteString, ?> bytes, ClusterSettings cluster) {
         return Failures.converting(Futures.attempt(
                 () -> writes.rewrite(size, cluster, bytes.via(shutdown.flow()), restored(blob, cluster))));
+    }
+
+    /** Gives the blob a successor whose chunks have no copies, so that it is treated like any other lost data. */
+    public CompletionStage<Command.Done> recordLoss(BlobId blob, long size, ClusterSettings cluster) {
+        Session session = metadata.session();
+        BlobId lost = session.newBlob();
+        long chunkBytes = ObjectSettings.MAX_CHUNK.bytes();
+        List<ChunkRecord> chunks = new ArrayList<>();
+        for (long offset = 0; offset < size; offset += chunkBytes) {
+            chunks.add(new ChunkRecord(
+                    new ChunkId(lost, chunks.size()), Math.min(chunkBytes, size - offset), 0, List.of()));
+        }
+        Command.NewContent.Blob successor = new Command.NewContent.Blob(lost, cluster.wantedCopies(), chunks);
+        return metadata.submit(new Command.AddSuccessor(
+                        blob, successor, metadata.status().term(), true))
+                .whenComplete((_, _) -> session.settle(lost));
     }
 
     private Function<Command.NewContent.Blob, Command<Command.Done>> restored(BlobId blob, ClusterSettings cluster) {

@@ -24,6 +24,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -45,7 +46,6 @@ final class BackupRun {
     private final ReclaimHold hold;
     private final Meter meter;
     private final RateLimit rate;
-    private boolean holdEndedEarly;
 
     BackupRun(StoreAccess store, Repository repository, BackupPlan plan, ReclaimHold hold, Meter meter) {
         this.store = store;
@@ -60,10 +60,9 @@ final class BackupRun {
     Manifest run() throws IOException {
         for (int failures = 0; ; ) {
             try {
-                holdEndedEarly = false;
                 return attempt();
             } catch (FlareException e) {
-                if (!holdEndedEarly && ++failures == MAX_FAILED_PASSES) {
+                if (++failures == MAX_FAILED_PASSES) {
                     throw new IOException(
                             "Cannot read all data of the store: " + e.getMessage()
                                     + ". 'flare fsck --disks --repair' lists the objects that are unreadable",
@@ -85,7 +84,7 @@ final class BackupRun {
                 .orElse(Retention.DEFAULT);
         Manifest made;
         hold.begin();
-        try (StoreSnapshot snapshot = store.metadata().await(store.metadata().snapshot(), StoreAccess.LONG_WAIT);
+        try (StoreSnapshot snapshot = takeSnapshot();
                 Catalog catalog = new Catalog(repository, name.number(), snapshot.scratch(), meter)) {
             StoreSnapshot.Summary summary = snapshot.summary();
             if (previous.isPresent()) {
@@ -108,6 +107,13 @@ final class BackupRun {
             LOG.warn("Cannot prune the backups at {}: {}", repository.address(), IoReason.of(e));
         }
         return made;
+    }
+
+    /** Ignores an interrupt, because nobody would close the snapshot then. */
+    private StoreSnapshot takeSnapshot() {
+        CompletableFuture<StoreSnapshot> snapshot = store.metadata().snapshot().toCompletableFuture();
+        snapshot.handle((_, _) -> true).join();
+        return store.metadata().await(snapshot);
     }
 
     private Optional<Manifest> newestIntact(List<Name> backups) throws IOException {
@@ -138,12 +144,8 @@ final class BackupRun {
         // The index is written after a failure too, so that the next pass continues from there.
         try (Closeable _ = catalog::writeIndex;
                 BackupPass pass = new BackupPass(store, snapshot, catalog, key, this::newWriter, name, meter)) {
-            try {
-                pass.sendBlobs(hold);
-            } finally {
-                holdEndedEarly = !hold.isHeld();
-                hold.end();
-            }
+            pass.sendBlobs(hold);
+            hold.end();
             root = pass.sendMetadata(fileKeys);
         }
         Map<Bundle, Long> bundles = new LinkedHashMap<>(catalog.bundles());

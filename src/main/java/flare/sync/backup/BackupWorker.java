@@ -35,7 +35,7 @@ public final class BackupWorker implements Worker {
     /** Listing and pruning a large destination count as no progress, so the limit is long. */
     private static final Duration STALL_LIMIT = Duration.ofHours(1);
 
-    private static final int MAX_ERROR_LENGTH = 500;
+    private static final int MAX_ERROR_LENGTH = 400;
 
     private static final class Job {
         final BackupPlan plan;
@@ -114,7 +114,7 @@ public final class BackupWorker implements Worker {
     }
 
     private void begin(BackupPlan plan, long request) {
-        Job started = new Job(plan, request, new ReclaimHold(store, nanoTime));
+        Job started = new Job(plan, request, new ReclaimHold(store.pins(), store.isNearlyFull(), nanoTime));
         LOG.info("Backing up the store to {}", plan.location());
         job = started;
         thread = DaemonThreads.start("backup", () -> {
@@ -199,7 +199,7 @@ public final class BackupWorker implements Worker {
     public void stop() {
         if (job != null && thread != null) {
             thread.interrupt();
-            job.hold.end();
+            job.hold.close();
         }
         job = null;
     }

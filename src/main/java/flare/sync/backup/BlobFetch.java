@@ -5,6 +5,7 @@ import flare.metadata.ClusterSettings;
 import flare.metadata.Command;
 import flare.metadata.Query;
 import flare.model.BlobId;
+import flare.model.Fault;
 import flare.model.FlareException;
 import flare.sync.backup.files.BackupKey;
 import flare.sync.backup.files.Bundle;
@@ -20,20 +21,20 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Replaces the unreadable blobs of a running store with their bytes from a backup, as a recode does (invariant E7). A
- * restore is the case in which all blobs are placeholders. All progress is in the metadata, so it can be repeated.
+ * restore is the case in which all blobs are unfetched. All progress is in the metadata, so it can be repeated.
  */
 public final class BlobFetch {
 
@@ -45,9 +46,9 @@ public final class BlobFetch {
 
     private static final Duration FIRST_PAUSE = Duration.ofMillis(500);
 
-    /** Selects the blobs that cannot be read, given their sizes. */
+    /** Selects the blobs of the slices, and their latest successors, that cannot be read. */
     public interface Finder {
-        Set<BlobId> findUnreadable(Map<BlobId, Long> blobs);
+        Set<BlobId> findUnreadable(List<Query.ScannedSlice> slices);
     }
 
     /**
@@ -72,11 +73,16 @@ public final class BlobFetch {
         this.meter = meter;
     }
 
-    public static Finder placeholders(BlockingMetadata metadata) {
-        return blobs -> blobs.keySet().stream()
-                .filter(blob ->
-                        metadata.readLocal(new Query.ListChunks(blob, 0, 1)).isEmpty())
+    public static Finder unfetched(BlockingMetadata metadata) {
+        // The local state may not have a new successor yet, but only an unfetched blob is its own origin.
+        return slices -> slices.stream()
+                .filter(slice -> slice.blob().equals(slice.origin()) && isUnfetched(metadata, slice.blob()))
+                .map(Query.ScannedSlice::blob)
                 .collect(Collectors.toSet());
+    }
+
+    private static boolean isUnfetched(BlockingMetadata metadata, BlobId blob) {
+        return metadata.readLocal(new Query.ListChunks(blob, 0, 1)).isEmpty();
     }
 
     /** Repeats its rounds until none is needed or one changes nothing. Throws if the store or the destination keeps failing. */
@@ -88,7 +94,7 @@ public final class BlobFetch {
         for (int failures = 0; ; ) {
             try (ScratchMap targets = new ScratchMap(scratch)) {
                 long term = metadata.term();
-                long left = scan(targets);
+                long left = scan(targets, _ -> {});
                 found = Math.max(found, left);
                 if (left == 0 || (left >= before && wasComplete)) {
                     return new Result(found, left, left == 0 ? List.of() : damage);
@@ -112,6 +118,15 @@ public final class BlobFetch {
         }
     }
 
+    /** Turns the blobs that are still unfetched into lost ones, which {@code flare fsck} can name, repair or remove. */
+    public void giveUp() throws IOException {
+        ClusterSettings layout = store.cluster().settings();
+        try (ScratchMap targets = new ScratchMap(scratch)) {
+            scan(targets, slice -> metadata.await(store.blobs().recordLoss(slice.latest(), slice.size(), layout)));
+            scan(targets, _ -> {});
+        }
+    }
+
     private static Optional<BlobId> findTarget(ScratchMap targets, Item.Id id) throws IOException {
         return Optional.ofNullable(targets.get(id.bytes()))
                 .map(target -> Item.Id.read(ByteBuffer.wrap(target)))
@@ -122,21 +137,13 @@ public final class BlobFetch {
      * Switches each version from its unreadable blobs to their readable successors. Records the other unreadable blobs by
      * their origins, and returns their number.
      */
-    private long scan(ScratchMap targets) throws IOException {
+    private long scan(ScratchMap targets, Consumer<Query.ScannedSlice> onRecorded) throws IOException {
         long count = 0;
         long bytes = 0;
-        List<CompletionStage<Long>> switching = new ArrayList<>();
         Optional<Query.SlicePosition> from = Optional.of(new Query.SlicePosition(0, 0));
         while (from.isPresent()) {
             Query.SlicePage page = metadata.read(new Query.ScanSlices(from.get(), PAGE_SIZE));
-            Map<BlobId, Long> sizes = new HashMap<>();
-            for (Query.ScannedSlice slice : page.slices()) {
-                sizes.put(slice.blob(), slice.size());
-                sizes.put(slice.latest(), slice.size());
-            }
-            switching.forEach(metadata::await);
-            switching.clear();
-            Set<BlobId> unreadable = finder.findUnreadable(sizes);
+            Set<BlobId> unreadable = finder.findUnreadable(page.slices());
             Map<Long, List<BlobId>> replaceable = new TreeMap<>();
             for (Query.ScannedSlice slice : page.slices()) {
                 byte[] origin = Item.Id.of(slice.origin()).bytes();
@@ -149,17 +156,37 @@ public final class BlobFetch {
                             .add(slice.blob());
                 } else if (targets.get(origin) == null) {
                     targets.put(origin, Item.Id.of(slice.latest()).bytes());
+                    onRecorded.accept(slice);
                     count++;
                     bytes += slice.size();
                 }
             }
-            replaceable.forEach((version, blobs) ->
-                    switching.add(metadata.start(new Command.ReplaceBlobs(version, blobs, metadata.term()))));
+            replace(replaceable);
             from = page.next();
         }
-        switching.forEach(metadata::await);
         meter.total.accumulateAndGet(bytes, Math::max);
         meter.done.set(meter.total.get() - bytes);
         return count;
+    }
+
+    private void replace(Map<Long, List<BlobId>> blobsByVersion) {
+        List<CompletionStage<Long>> submitted = new ArrayList<>();
+        blobsByVersion.forEach((version, blobs) ->
+                submitted.add(metadata.start(new Command.ReplaceBlobs(version, blobs, metadata.term()))));
+        submitted.forEach(metadata::await);
+        blobsByVersion.values().stream().flatMap(List::stream).distinct().forEach(this::freeIfUnused);
+    }
+
+    /** Reclaim would keep the blob until the next metadata backup, and checks would report its chunks as lost. */
+    private void freeIfUnused(BlobId blob) {
+        try {
+            for (boolean hasChunks = !isUnfetched(metadata, blob); hasChunks; ) {
+                hasChunks = metadata.submit(new Command.FreeBlob(blob, PAGE_SIZE, metadata.term()));
+            }
+        } catch (FlareException e) {
+            if (e.fault() != Fault.CONFLICT) {
+                throw e;
+            }
+        }
     }
 }

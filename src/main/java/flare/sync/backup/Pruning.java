@@ -32,6 +32,7 @@ final class Pruning {
         long newest = newestFirst.getFirst().number();
         Set<Name> used = new HashSet<>();
         List<Instant> kept = new ArrayList<>();
+        List<Name> expired = new ArrayList<>();
         boolean isExpired = false;
         boolean knowsAllUses = true;
         for (Name name : newestFirst) {
@@ -48,8 +49,7 @@ final class Pruning {
                         continue;
                     }
                 }
-                repository.remove(name);
-                LOG.info("Pruned backup {} at {}", name.number(), repository.address());
+                expired.add(name);
             } catch (BackupException e) {
                 LOG.warn(
                         "No space is freed at {} until this file expires or is deleted: {}",
@@ -57,6 +57,11 @@ final class Pruning {
                         e.getMessage());
                 knowsAllUses = false;
             }
+        }
+        // With the oldest first, an interruption leaves no gap in the numbers, which would look like a lost backup.
+        for (Name name : expired.reversed()) {
+            repository.remove(name);
+            LOG.info("Pruned backup {} at {}", name.number(), repository.address());
         }
         if (knowsAllUses) {
             repository.deleteFiles(name -> name.number() <= newest && !used.contains(name));

@@ -2,7 +2,9 @@ package flare.sync.backup;
 
 import flare.metadata.Session;
 import java.time.Duration;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,19 +17,22 @@ final class ReclaimHold {
     private static final Duration LIMIT = Duration.ofHours(1);
     private static final Duration LIMIT_IF_NEARLY_FULL = Duration.ofSeconds(30);
 
-    private final StoreAccess store;
+    private final Supplier<Session.Pin> pins;
+    private final BooleanSupplier isNearlyFull;
     private final LongSupplier nanoTime;
     private Session.@Nullable Pin pin;
     private long sinceNanos;
+    private boolean closed;
 
-    ReclaimHold(StoreAccess store, LongSupplier nanoTime) {
-        this.store = store;
+    ReclaimHold(Supplier<Session.Pin> pins, BooleanSupplier isNearlyFull, LongSupplier nanoTime) {
+        this.pins = pins;
+        this.isNearlyFull = isNearlyFull;
         this.nanoTime = nanoTime;
     }
 
     synchronized void begin() {
         end();
-        pin = store.pins().get();
+        pin = closed ? null : pins.get();
         sinceNanos = nanoTime.getAsLong();
     }
 
@@ -37,10 +42,16 @@ final class ReclaimHold {
 
     /** The backup's own thread cannot do this, because it may hang at the destination. */
     synchronized void endIfTooLong() {
-        Duration limit = store.isNearlyFull().getAsBoolean() ? LIMIT_IF_NEARLY_FULL : LIMIT;
+        Duration limit = isNearlyFull.getAsBoolean() ? LIMIT_IF_NEARLY_FULL : LIMIT;
         if (nanoTime.getAsLong() - sinceNanos > limit.toNanos()) {
             end();
         }
+    }
+
+    /** Ends the hold for good, because nobody limits its time afterward. */
+    synchronized void close() {
+        closed = true;
+        end();
     }
 
     synchronized void end() {

@@ -22,7 +22,7 @@ public record StoreAccess(
         EncryptionKeys keys,
         BooleanSupplier isNearlyFull) {
 
-    /** The limit for steps whose time depends on the size of a blob or of the metadata. Their parts have own limits. */
+    /** The limit for steps whose time depends on the size of a blob. Each part of such a step has its own limit. */
     static final Duration LONG_WAIT = Duration.ofDays(7);
 
     public ClusterState cluster() {

@@ -69,7 +69,12 @@ public final class Verification {
         List<Long> intact = new ArrayList<>();
         List<Long> damaged = new ArrayList<>();
         boolean needsStaticKey = false;
+        long expected = Long.MAX_VALUE;
         for (Name name : repository.backups().stream().filter(names::contains).toList()) {
+            if (name.number() > expected) {
+                problems.add("the file of backup " + expected + " in backups/ is missing");
+            }
+            expected = name.number() + 1;
             List<String> found = new ArrayList<>();
             Optional<Manifest> backup = read(name, found);
             for (Bundle bundle : backup.map(Manifest::bundles).orElse(Map.of()).keySet()) {

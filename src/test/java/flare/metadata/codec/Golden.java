@@ -63,6 +63,7 @@ enum Golden {
     NAMED_KEYS("level-12-named-keys", GoldenNamedKeys::entry),
     ANNOUNCED_VERSION("level-13-announced-version", GoldenAnnouncedVersion::entry),
     KEPT_SETTINGS("level-13-kept-settings", GoldenKeptSettings::entry),
+    FETCHED_BLOB("level-13-fetched-blob", GoldenFetchedBlob::entry),
     DISCARDS("level-13-discards", GoldenDiscards::entry),
     DECLARED_GRANTS("level-13-declared-grants", GoldenDeclaredGrants::entry);
 

@@ -39,7 +39,7 @@ final class ModelSuccessors {
         state.copies.create(add.successor(), old.size);
         old.successor = add.successor().id();
         if (cluster.featureLevel() >= 13) {
-            state.blobs.get(old.successor).origin = old.origin == null ? add.blob() : old.origin;
+            state.blobs.get(old.successor).origin = origin(add.blob());
         }
         return new Command.Done();
     }
@@ -86,6 +86,14 @@ final class ModelSuccessors {
                 : extent;
     }
 
+    private BlobId origin(BlobId id) {
+        ModelBlobs.Blob blob = state.blobs.get(id);
+        int checksums = blob.chunks.stream().mapToInt(chunk -> chunk.crc32c()).reduce(0, (sum, crc) -> 31 * sum + crc);
+        return blob.origin == null
+                ? new BlobId(id.session(), id.counter() ^ (Integer.toUnsignedLong(checksums) << 31))
+                : blob.origin;
+    }
+
     private BlobId latest(BlobId id) {
         BlobId successor = state.blobs.get(id).successor;
         return successor == null ? id : latest(successor);
@@ -121,7 +129,6 @@ final class ModelSuccessors {
         ModelBlobs.Blob blob = state.blobs.get(id);
         Optional<Coding> coding =
                 state.blobs.get(latest(id)).chunks.get(0).shard().map(Shard::coding);
-        return new Query.ScannedSlice(
-                position, id, blob.size, blob.count, latest(id), coding, blob.origin == null ? id : blob.origin);
+        return new Query.ScannedSlice(position, id, blob.size, blob.count, latest(id), coding, origin(id));
     }
 }

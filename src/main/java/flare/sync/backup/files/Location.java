@@ -27,10 +27,17 @@ public record Location(
         @Nullable String secretKey,
         @Nullable String caFile) {
 
+    /** The results of five runs must fit into one worker cursor. */
+    private static final int MAX_ADDRESS_LENGTH = 300;
+
     private static final Pattern URL = Pattern.compile("(?i)(https?://[^/?#]+)/([^/?#]+)((?:/[^/?#]+)*)");
 
     /** Throws {@link IllegalArgumentException} with the reason. */
     public Location {
+        if (address.length() > MAX_ADDRESS_LENGTH) {
+            throw new IllegalArgumentException(
+                    "The destination must have at most " + MAX_ADDRESS_LENGTH + " characters");
+        }
         if (!isUrl(address) && !address.startsWith("/")) {
             throw new IllegalArgumentException("The destination must be an absolute path or a URL");
         }
