@@ -3,6 +3,7 @@ package flare.admin.doctor;
 import flare.metadata.ChangeQuery;
 import flare.metadata.Metadata;
 import flare.metadata.Query;
+import flare.metadata.StoreFlag;
 import flare.model.BucketName;
 import flare.model.change.Purpose;
 import flare.model.change.Subscription;
@@ -39,6 +40,14 @@ public final class NotificationsCheck implements Check {
 
     @Override
     public CompletionStage<List<Finding>> run() {
+        // A restored store delivers nothing on purpose, and the status has a warning for that.
+        return StoreFlag.REHEARSAL
+                .read(metadata::read)
+                .thenCompose(isRehearsal ->
+                        isRehearsal ? CompletableFuture.completedStage(List.of()) : checkSubscriptions());
+    }
+
+    private CompletionStage<List<Finding>> checkSubscriptions() {
         return NotificationSubscriptions.list(metadata::read).thenCompose(subscriptions -> {
             List<Finding> findings = new ArrayList<>();
             CompletionStage<?> done = metadata.readStale(new ChangeQuery.ListTargets())

@@ -3,6 +3,7 @@ package flare.admin.events;
 import flare.admin.MetadataReader;
 import flare.admin.json.EventStatus;
 import flare.metadata.ChangeCommand;
+import flare.metadata.StoreFlag;
 import flare.model.Fault;
 import flare.model.FlareException;
 import flare.model.ObjectKey;
@@ -53,8 +54,11 @@ public final class EventAdministration {
 
     public CompletionStage<EventStatus> status(Selection selection) {
         return select(selection)
-                .thenApply(found ->
-                        new EventStatus(found.stream().map(this::describe).toList()));
+                .thenCombine(
+                        StoreFlag.REHEARSAL.read(reader::read),
+                        (found, isRehearsal) -> new EventStatus(found.stream()
+                                .map(saved -> describe(saved, isRehearsal))
+                                .toList()));
     }
 
     public CompletionStage<EventStatus> setPaused(Selection selection, boolean paused) {
@@ -152,7 +156,8 @@ public final class EventAdministration {
                         .toList());
     }
 
-    private EventStatus.Entry describe(Subscription saved) {
+    /** A restored store delivers nothing on purpose, so its growing lag is no reason for an alarm. */
+    private EventStatus.Entry describe(Subscription saved, boolean isRehearsal) {
         Instant now = clock.instant();
         Optional<Long> replayed = saved.scan()
                 .filter(scan -> ReplayOptions.parsePrefix(scan.options()).isPresent())
@@ -170,9 +175,11 @@ public final class EventAdministration {
                 saved.losses().skipped(),
                 replayed.orElse(null),
                 isFailing(saved) ? saved.lastError() : null,
-                DeliveryAlarm.of(saved, now).stream()
-                        .map(alarm -> new EventStatus.Alarm(alarm.problem(), alarm.remedy()))
-                        .toList());
+                isRehearsal
+                        ? List.of()
+                        : DeliveryAlarm.of(saved, now).stream()
+                                .map(alarm -> new EventStatus.Alarm(alarm.problem(), alarm.remedy()))
+                                .toList());
     }
 
     private static String stateOf(Subscription saved, boolean replaying) {

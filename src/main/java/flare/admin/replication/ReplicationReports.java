@@ -3,6 +3,7 @@ package flare.admin.replication;
 import flare.admin.json.ReplicationReport;
 import flare.background.worker.BlockingMetadata;
 import flare.metadata.ChangeQuery;
+import flare.metadata.StoreFlag;
 import flare.model.change.OpenItem;
 import flare.model.change.Purpose;
 import flare.model.change.Subscription;
@@ -31,13 +32,15 @@ record ReplicationReports(BlockingMetadata metadata, Clock clock) {
     ReplicationReport of(
             List<Subscription> subscriptions,
             BiFunction<Subscription, ReplicationReport.Entry, ReplicationReport.Entry> amend) {
+        boolean isRehearsal = metadata.isSet(StoreFlag.REHEARSAL);
         return new ReplicationReport(subscriptions.stream()
-                .map(saved -> amend.apply(saved, describe(saved)))
+                .map(saved -> amend.apply(saved, describe(saved, isRehearsal)))
                 .sorted(Comparator.comparing(ReplicationReport.Entry::describe))
                 .toList());
     }
 
-    private ReplicationReport.Entry describe(Subscription saved) {
+    /** A restored store sends nothing on purpose, so its growing lag is no reason for an alarm. */
+    private ReplicationReport.Entry describe(Subscription saved, boolean isRehearsal) {
         Instant now = clock.instant();
         return new ReplicationReport.Entry(
                 saved.bucketName().value(),
@@ -56,7 +59,7 @@ record ReplicationReports(BlockingMetadata metadata, Clock clock) {
                 saved.scan().map(Subscription.Scan::scanned).orElse(null),
                 saved.lacksReplicas(),
                 saved.lastError().isEmpty() ? null : saved.lastError(),
-                ReplicationHealth.findAlarm(saved, now).orElse(null),
+                isRehearsal ? null : ReplicationHealth.findAlarm(saved, now).orElse(null),
                 rules(saved.id()),
                 saved.items().failed() == 0 ? List.of() : failures(saved.id()));
     }

@@ -8,11 +8,13 @@ import flare.admin.events.EventAdministration;
 import flare.metadata.ChangeCommand;
 import flare.metadata.ChangeQuery;
 import flare.metadata.Command;
+import flare.metadata.StoreFlag;
 import flare.model.change.Purpose;
 import flare.model.change.SubscriptionId;
 import flare.model.target.Target;
 import flare.model.target.TargetKind;
 import flare.object.rules.EventFormat;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -140,6 +142,21 @@ class DeliveryAdministrationTest extends DeliveryFixture {
         assertThat(runDoctor())
                 .contains("not a wildcard", "fotos does not exist", "flare events skip")
                 .doesNotContain("photos does not exist");
+    }
+
+    @Test
+    void lagOfARestoredStoreIsNoAlarmUntilItIsResumed() {
+        var events = new EventAdministration(new MetadataReader(cluster, MINUTES), () -> cluster.stored.now);
+        var all = new EventAdministration.Selection(Optional.empty(), Optional.empty());
+        cluster.execute(StoreFlag.REHEARSAL.set());
+        cluster.put(photos, "k", "e");
+        cluster.stored.now = cluster.stored.now.plus(Duration.ofHours(1));
+        assertThat(runDoctor()).doesNotContain("behind");
+        assertThat(events.status(all).toCompletableFuture().join().toString()).doesNotContain("behind");
+
+        cluster.execute(StoreFlag.REHEARSAL.clear());
+        assertThat(runDoctor()).contains("behind");
+        assertThat(events.status(all).toCompletableFuture().join().toString()).contains("behind");
     }
 
     private String runDoctor() {
