@@ -1,6 +1,9 @@
 package flare.admin;
 
+import flare.admin.backup.BackupReports;
+import flare.admin.backup.BackupWarnings;
 import flare.admin.doctor.SingleVoterRisk;
+import flare.admin.json.BackupStatus;
 import flare.admin.json.CertificateStatus;
 import flare.admin.json.NodeStatus;
 import flare.admin.json.RecodeStatus;
@@ -132,8 +135,10 @@ public final class ClusterStatus implements ProcessStatus {
         CompletableFuture<Optional<RebuildProgress>> rebuild = reader.read(new Query.GetWorker(RebuildProgress.CURSOR))
                 .thenApply(state -> RebuildProgress.of(state.cursor()));
         CompletableFuture<HistoryUsage> history = HistoryUsage.read(reader);
+        CompletableFuture<BackupStatus> backup =
+                BackupReports.read(reader::read, clock).toCompletableFuture();
         return CompletableFuture.allOf(
-                        cluster, nodes, sessions, counts, space, stripes, rebuild, survival, recode, history)
+                        cluster, nodes, sessions, counts, space, stripes, rebuild, survival, recode, history, backup)
                 .handle((done, failure) -> failure == null
                         ? status(
                                 cluster.join(),
@@ -146,7 +151,8 @@ public final class ClusterStatus implements ProcessStatus {
                                         rebuild.join(),
                                         survival.join(),
                                         recode.join(),
-                                        history.join()),
+                                        history.join(),
+                                        backup.join()),
                                 omitted)
                         : withoutMetadata(describeReadFailure(failure)));
     }
@@ -158,7 +164,8 @@ public final class ClusterStatus implements ProcessStatus {
             Optional<RebuildProgress> rebuild,
             Survival survival,
             RecodeStatus recode,
-            HistoryUsage history) {}
+            HistoryUsage history,
+            BackupStatus backup) {}
 
     private Status status(
             Optional<ClusterState> cluster,
@@ -174,7 +181,7 @@ public final class ClusterStatus implements ProcessStatus {
         Survives survives = SurvivalSummary.toJson(stored.survival(), new FailedDisks(nodes, clock).describe());
         SpaceTotals space = SpaceSums.of(stored.space(), nodes, cluster, dataNodes.writeQuorum());
         List<String> warnings = Stream.concat(
-                        warnings(copies, coded, nodes, stored.recode())
+                        warnings(copies, coded, nodes, stored)
                                 .filter(warning -> !omitted.contains(warning.kind()))
                                 .map(StatusWarning::text),
                         stored
@@ -203,6 +210,7 @@ public final class ClusterStatus implements ProcessStatus {
                         : survives,
                 stripes(stored.stripes()),
                 stored.recode(),
+                stored.backup(),
                 RebuildReport.of(
                                 stored.rebuild(),
                                 nodes,
@@ -235,7 +243,7 @@ public final class ClusterStatus implements ProcessStatus {
     }
 
     /** Returns warnings about risks of data loss and about partial outages. */
-    private Stream<StatusWarning> warnings(int copies, boolean coded, List<NodeStatus> nodes, RecodeStatus recode) {
+    private Stream<StatusWarning> warnings(int copies, boolean coded, List<NodeStatus> nodes, Stored stored) {
         List<URI> urls = nodes.stream()
                 .filter(node -> !node.wasRemoved())
                 .map(node -> URI.create(node.url()))
@@ -245,11 +253,14 @@ public final class ClusterStatus implements ProcessStatus {
                 ? Optional.of(SingleVoterRisk.LOCAL_PEER_WARNING)
                 : SingleVoterRisk.risk(voters.size(), copies, coded, urls)
                         .map(risk -> risk + ". " + SingleVoterRisk.remedy(listedDisks));
-        Optional<String> diskLoss = DiskLossRisk.warning(copies, coded, nodes);
+        Optional<String> diskLoss =
+                DiskLossRisk.warning(copies, coded, nodes, BackupWarnings.hasRecentBackup(stored.backup()));
+        RecodeStatus recode = stored.recode();
         Stream<String> export = recode.exportNeeded() ? Stream.of(recode.exportWarning()) : Stream.empty();
         return Stream.of(
                         Stream.concat(singleVoter.stream(), export).map(StatusWarning::other),
                         keys.warnings().stream(),
+                        BackupWarnings.warning(stored.backup()).stream().map(StatusWarning::other),
                         diskLoss.stream().map(text -> new StatusWarning(StatusWarning.Kind.DISK_LOSS, text)),
                         localWarnings.apply(nodes).stream().map(StatusWarning::other))
                 .flatMap(Function.identity());

@@ -4,6 +4,7 @@ import flare.admin.doctor.Diagnosis;
 import flare.admin.json.CertificateStatus;
 import flare.admin.json.Status;
 import flare.admin.json.WorkerStatus;
+import flare.cli.backup.BackupLines;
 import flare.cli.common.AdminConnection;
 import flare.cli.common.Text;
 import java.io.PrintWriter;
@@ -77,6 +78,9 @@ final class StatusCommand implements Callable<Integer> {
         Optional.ofNullable(status.recode())
                 .flatMap(RecodeCommand::summary)
                 .ifPresent(line -> out.println("recode    " + line));
+        Optional.ofNullable(status.backup())
+                .flatMap(BackupLines::summarize)
+                .ifPresent(line -> out.println("backup    " + line));
         if (status.certificate() != null) {
             out.println("https     " + certificate(status.certificate()));
         }
@@ -141,6 +145,6 @@ final class StatusCommand implements Callable<Integer> {
     }
 
     private static boolean countsBytes(WorkerStatus worker) {
-        return worker.name().equals("recode");
+        return worker.name().equals("recode") || worker.name().equals("backup");
     }
 }

@@ -28,15 +28,17 @@ class DiskLossRiskTest {
         List<NodeStatus> parsed =
                 Arrays.stream(nodes.split(" ")).map(DiskLossRiskTest::node).toList();
 
-        assertThat(DiskLossRisk.warning(copies, false, parsed).orElse("none:")).startsWith(expected + ":");
+        assertThat(DiskLossRisk.warning(copies, false, parsed, false).orElse("none:"))
+                .startsWith(expected + ":");
     }
 
     @Test
     void warnsIfSomeListedDirectoriesShareADisk() {
         List<NodeStatus> nodes = List.of(node("active:a:/d1"), node("active:b:/d2"), node("active:a:/d3"));
 
-        assertThat(DiskLossRisk.warning(3, true, nodes).orElseThrow()).startsWith("/d1 on a, /d3 on a are on one disk");
-        assertThat(DiskLossRisk.warning(3, true, nodes.subList(0, 2))).isEmpty();
+        assertThat(DiskLossRisk.warning(3, true, nodes, false).orElseThrow())
+                .startsWith("/d1 on a, /d3 on a are on one disk");
+        assertThat(DiskLossRisk.warning(3, true, nodes.subList(0, 2), false)).isEmpty();
     }
 
     private static NodeStatus node(String text) {

@@ -126,6 +126,7 @@ class LayoutPlanTest {
                 new StripeStatus(stored, 0, 0),
                 null,
                 null,
+                null,
                 List.of(),
                 List.of(),
                 null,

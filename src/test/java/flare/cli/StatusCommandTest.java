@@ -217,6 +217,28 @@ class StatusCommandTest extends FlareCommandFixture {
     }
 
     @Test
+    void showsTheAgeOfTheLastBackupAndTheProgressOfTheNext() {
+        response = status("""
+                {"version":"0.1.0","nodes":[],"workers":[{"name":"backup","state":"busy","done":1024,"left":3072,\
+                "perSecond":512,"note":""}],"backup":{"schedule":{"destination":"/nas","intervalSeconds":86400},\
+                "lastGood":{"destination":"/nas","number":3,"time":"","ageSeconds":40},\
+                "running":{"destination":"/nas","doneBytes":1024,"totalBytes":4096}}}""");
+
+        assertThat(run("status")).isZero();
+        assertThat(out.toString())
+                .contains("backup    40 s old, at /nas, every 1 d; running: 1.0 KiB of 4.0 KiB", "3.0 KiB");
+    }
+
+    @Test
+    void showsNoBackupLineIfTheStoreHasNoBackups() {
+        response = status("""
+                {"version":"0.1.0","nodes":[],"workers":[],"backup":{"rehearsal":false}}""");
+
+        assertThat(run("status")).isZero();
+        assertThat(out.toString()).doesNotContain("backup");
+    }
+
+    @Test
     void showsTheDirectoriesOfListedDisksAndTheSizesOfARecode() {
         response = status("""
                 {"version":"0.1.0","nodes":[%s],"workers":[{"name":"recode","state":"busy","done":2048,"left":4096,\

@@ -24,6 +24,7 @@ final class ViewCalls {
                     "nodes",
                     "raft",
                     "recode",
+                    "backup",
                     "rebalance",
                     "repair",
                     "scrub",

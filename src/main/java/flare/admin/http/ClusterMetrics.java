@@ -1,5 +1,6 @@
 package flare.admin.http;
 
+import flare.admin.json.BackupStatus;
 import flare.admin.json.NodeStatus;
 import flare.admin.json.RebuildStatus;
 import flare.admin.json.RecodeStatus;
@@ -69,6 +70,7 @@ final class ClusterMetrics {
         protection();
         recode();
         rebuild();
+        backup();
         bucketBytes = rows("flare.bucket.bytes", "Bytes in the bucket, including noncurrent versions and open uploads");
         bucketObjects = rows("flare.bucket.objects", "Objects in the bucket");
         metrics.gauge(
@@ -190,6 +192,29 @@ final class ClusterMetrics {
                 "1 if data was recoded since the last export of the metadata",
                 Status::recode,
                 recode -> recode.exportNeeded() ? 1 : 0);
+    }
+
+    private void backup() {
+        gauge(
+                "flare.backup.age.seconds",
+                "Age of the last good whole-store backup, or NaN if there is none",
+                status -> status.backup() == null ? null : status.backup().lastGood(),
+                BackupStatus.Run::ageSeconds);
+        gauge(
+                "flare.backup.interval.seconds",
+                "Time between scheduled whole-store backups, or 0 without a schedule",
+                Status::backup,
+                backup -> backup.schedule() == null ? 0 : backup.schedule().intervalSeconds());
+        gauge(
+                "flare.backup.failed",
+                "1 if the last backup to the schedule's destination has failed",
+                Status::backup,
+                backup -> backup.failure() == null ? 0 : 1);
+        gauge(
+                "flare.backup.rehearsal",
+                "1 if the store was restored, and 'flare backup resume' has not been run",
+                Status::backup,
+                backup -> backup.rehearsal() ? 1 : 0);
     }
 
     private void rebuild() {

@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param stripes null in the same cases as {@code survives}
  * @param history null in the same cases as {@code survives}
  * @param recode null in the same cases as {@code survives}
+ * @param backup null in the same cases as {@code survives}
  * @param rebuild null if there is nothing to rebuild, and no rebuild has finished in the last day
  * @param nodesWithVoters the ids of the data nodes whose directory also holds a voter of the metadata
  * @param workers the background workers, which make progress only in the coordinator's process
@@ -34,6 +35,7 @@ public record Status(
         @Nullable Survives survives,
         @Nullable StripeStatus stripes,
         @Nullable RecodeStatus recode,
+        @Nullable BackupStatus backup,
         @Nullable RebuildStatus rebuild,
         List<Integer> nodesWithVoters,
         List<WorkerStatus> workers,
@@ -62,6 +64,7 @@ public record Status(
                 null,
                 raft,
                 List.of(),
+                null,
                 null,
                 null,
                 null,

@@ -5,6 +5,7 @@ import flare.cli.common.Text;
 import flare.model.text.Durations;
 import java.io.PrintWriter;
 import java.time.Duration;
+import java.util.Optional;
 
 /** The text that describes whole-store backups. */
 public final class BackupLines {
@@ -33,6 +34,25 @@ public final class BackupLines {
         if (status.rehearsal()) {
             out.println("paused    Events, replication, lifecycle rules and backups, until 'flare backup resume'");
         }
+    }
+
+    /** Returns the line for {@code flare status}, or empty if the store does not use whole-store backups. */
+    public static Optional<String> summarize(BackupStatus status) {
+        BackupStatus.Schedule schedule = status.schedule();
+        BackupStatus.Run good = status.lastGood();
+        BackupStatus.Running running = status.running();
+        if (schedule == null && good == null && running == null) {
+            return Optional.empty();
+        }
+        String last = good != null
+                ? Text.duration(good.ageSeconds()) + " old, at " + good.destination()
+                : "none yet" + (schedule == null ? "" : " at " + schedule.destination());
+        return Optional.of(last
+                + (schedule == null
+                        ? ""
+                        : ", every " + Durations.format(Duration.ofSeconds(schedule.intervalSeconds())))
+                + (status.rehearsal() ? ", paused" : "")
+                + (running == null ? "" : "; running: " + describe(running)));
     }
 
     public static String describe(BackupStatus.Run good) {

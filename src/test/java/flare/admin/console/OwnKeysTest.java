@@ -152,6 +152,7 @@ class OwnKeysTest {
                 "rebalance",
                 "repair",
                 "scrub",
+                "backup",
                 "lifecycle",
                 "uploads",
                 "users?after=",
