@@ -32,6 +32,7 @@ describe('the console', { concurrency: short ? 2 : 1 }, async () => {
     await import('./causes.js');
   });
   await import('./nodes.js');
+  await import('./backups.js');
   await import('./looks.js');
   await import('./failures.js');
 });

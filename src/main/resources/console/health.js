@@ -14,6 +14,7 @@ export const WORKERS = /** @type {Record<string, string>} */ ({
   lifecycle: 'Applying lifecycle rules',
   policy: 'Applying the configured number of copies',
   recode: 'Recoding objects',
+  backup: 'Backing up the store',
   'auto-coding': 'Choosing the erasure coding scheme',
   space: 'Calculating space usage',
   upgrade: 'Finishing an upgrade',

@@ -1,8 +1,8 @@
-/** The overview's disk tiles, and the progress of a rebuild or a recode. */
+/** The overview's disk tiles, the progress of a rebuild or a recode, and the state of backups. */
 import { html, nothing } from 'lit';
 import { forConsole } from '../advice.js';
 import { byMachine, machine, place, sharedDisk } from '../disks.js';
-import { date, duration, size } from '../format.js';
+import { date, duration, sentence, size } from '../format.js';
 import { badge, bar } from './blocks.js';
 
 /** Returns true if some data node runs on a disk from `flare.disks`. @param {any} status */
@@ -76,6 +76,28 @@ export function recodeProgress(recode) {
   }
   const title = recode.coding === 'off' ? 'Recode to copies' : `Recode to ${recode.coding}`;
   return progress(title, recode, progressText(recode, recode.waitingFor ? `waiting: ${forConsole(recode.waitingFor)}` : recode.state));
+}
+
+/** Renders the state of whole-store backups, if the store uses them. @param {any} backup */
+export function backupState(backup) {
+  const { schedule, lastGood, failure, running, rehearsal } = backup ?? {};
+  if (!schedule && !lastGood && !running && !rehearsal) {
+    return nothing;
+  }
+  const destination = (lastGood ?? schedule)?.destination;
+  return html`<section class="card metric backup" aria-label="Last good backup">
+    <h2>Last good backup</h2>
+    <strong>${lastGood ? `${duration(lastGood.ageSeconds)} old` : 'None yet'}</strong>
+    ${destination ? html`<p>At ${destination}${schedule ? `, every ${duration(schedule.intervalSeconds)}` : ''}</p>` : nothing}
+    ${failure ? html`<p>${badge('Failed', 'bad')} ${date(failure.time)}: ${sentence(failure.error)}</p>` : nothing}
+    ${rehearsal ? html`<p>${badge('Paused', 'warn')} This store was restored, and makes no backups until it is resumed.</p>` : nothing}
+    ${
+      running
+        ? html`${bar(running.doneBytes, running.totalBytes, 'Backup progress')}
+            <p>Backing up to ${running.destination}: ${size(running.doneBytes)} of ${size(running.totalBytes)}</p>`
+        : nothing
+    }
+  </section>`;
 }
 
 /** @param {any} work @param {string} withoutEstimate the text to show if the remaining time is unknown */

@@ -10,7 +10,7 @@ import { line } from '../parts/chart.js';
 import { icon } from '../parts/icon.js';
 import { nodeState } from '../parts/node-state.js';
 import { Part, Poll } from '../parts/part.js';
-import { diskTiles, hasListedDisks, rebuildProgress, recodeProgress } from '../parts/protection.js';
+import { backupState, diskTiles, hasListedDisks, rebuildProgress, recodeProgress } from '../parts/protection.js';
 import { RATES, rates } from '../rates.js';
 
 /** Shows the cluster's health, storage usage, free space and request rates. */
@@ -30,7 +30,7 @@ class Overview extends Part {
       <div class="stack wide">
         ${errorNote(this.status.failure ?? this.space.failure ?? this.history.failure)} ${status ? this.state(status) : html`<div class="card pad">${waiting(2)}</div>`}
         <div class="metrics">${status && !status.space ? nothing : this.storage(status?.space)} ${this.objects()} ${this.survives(status)}</div>
-        ${rebuildProgress(status?.rebuild, status?.isHealingPaused)} ${recodeProgress(status?.recode)}
+        ${rebuildProgress(status?.rebuild, status?.isHealingPaused)} ${recodeProgress(status?.recode)} ${backupState(status?.backup)}
         ${status && hasListedDisks(status) ? diskTiles(status) : nothing}
         ${this.load()}
         ${status && !hasListedDisks(status) ? this.nodes(status.nodes) : nothing}

@@ -201,7 +201,7 @@ function findings(pass) {
     : html`<p class="muted">No damage found in ${count(pass.copies, 'chunk copy', 'chunk copies')}.</p>`;
 }
 
-/** Formats an amount of work. The recode worker counts bytes. @param {any} worker @param {number} value */
+/** Formats an amount of work. The recode and backup workers count bytes. @param {any} worker @param {number} value */
 function amount(worker, value) {
-  return worker.name === 'recode' ? size(value) : number(value);
+  return ['recode', 'backup'].includes(worker.name) ? size(value) : number(value);
 }
