@@ -26,6 +26,10 @@ tests:
       - {series: 'flare_repair_alarm{instance="a", worker="heal"}', values: '0x180'}
       - {series: 'flare_scrub_last_pass_end{instance="a"}', values: '0x180'}
       - {series: 'flare_scrub_found_total{instance="a", kind="corrupt"}', values: '3x180'}
+      - {series: 'flare_backup_age_seconds{instance="a"}', values: '7200x180'}
+      - {series: 'flare_backup_interval_seconds{instance="a"}', values: '3600x180'}
+      - {series: 'flare_backup_failed{instance="a"}', values: '0x160 1x19'}
+      - {series: 'flare_backup_rehearsal{instance="a"}', values: '0x180'}
       - {series: 'flare_tls_certificate_not_after{instance="a"}', values: '9999999x180'}
       - {series: 'flare_nodes_tls_certificate_not_after{instance="a"}', values: '9999999x180'}
       - {series: 'flare_tls_certificate_stale{instance="a"}', values: '0x180'}
@@ -71,6 +75,10 @@ tests:
       - {series: 'flare_repair_alarm{instance="a", worker="heal"}', values: '1x180'}
       - {series: 'flare_scrub_last_pass_end{instance="a"}', values: '-2700000x180'}
       - {series: 'flare_scrub_found_total{instance="a", kind="corrupt"}', values: '3+1x180'}
+      - {series: 'flare_backup_age_seconds{instance="a"}', values: '7201x180'}
+      - {series: 'flare_backup_interval_seconds{instance="a"}', values: '3600x180'}
+      - {series: 'flare_backup_failed{instance="a"}', values: '1x180'}
+      - {series: 'flare_backup_rehearsal{instance="a"}', values: '0x180'}
       - {series: 'flare_tls_certificate_not_after{instance="a"}', values: '600000x180'}
       - {series: 'flare_tls_certificate_stale{instance="a"}', values: '1x180'}
       - {series: 'flare_audit_failing{instance="a", destination="file"}', values: '1x180'}
@@ -113,6 +121,8 @@ tests:
           - {labels: '{alertname="FlareWorkerAlarm"}', value: 1}
           - {labels: '{alertname="FlareScrubOverdue"}', value: 1}
           - {labels: '{alertname="FlareDamagedCopies"}', value: 1}
+          - {labels: '{alertname="FlareBackupOverdue"}', value: 1}
+          - {labels: '{alertname="FlareBackupFailed"}', value: 1}
           - {labels: '{alertname="FlareCertificateExpires"}', value: 1}
           - {labels: '{alertname="FlareCertificateStale"}', value: 1}
           - {labels: '{alertname="FlareAuditFailing"}', value: 1}
@@ -142,3 +152,39 @@ tests:
         eval_time: 25m
         exp_samples:
           - {labels: '{alertname="FlareReplicationFailed"}', value: 1}
+
+  - name: an old backup without a schedule is not overdue
+    interval: 1m
+    input_series:
+      - {series: 'flare_backup_age_seconds{instance="a"}', values: '999999x180'}
+      - {series: 'flare_backup_interval_seconds{instance="a"}', values: '0x180'}
+      - {series: 'flare_backup_failed{instance="a"}', values: '0x180'}
+      - {series: 'flare_backup_rehearsal{instance="a"}', values: '0x180'}
+    promql_expr_test:
+      - expr: 'count by (alertname) (ALERTS{alertstate="firing"})'
+        eval_time: 3h
+        exp_samples: []
+
+  - name: a first backup that is still running is not overdue
+    interval: 1m
+    input_series:
+      - {series: 'flare_backup_age_seconds{instance="a"}', values: 'NaN+0x180'}
+      - {series: 'flare_backup_interval_seconds{instance="a"}', values: '60x180'}
+      - {series: 'flare_backup_failed{instance="a"}', values: '0x180'}
+      - {series: 'flare_backup_rehearsal{instance="a"}', values: '0x180'}
+    promql_expr_test:
+      - expr: 'count by (alertname) (ALERTS{alertstate="firing"})'
+        eval_time: 3h
+        exp_samples: []
+
+  - name: a restored store reports only that it is paused
+    interval: 1m
+    input_series:
+      - {series: 'flare_backup_age_seconds{instance="a"}', values: '7201x180'}
+      - {series: 'flare_backup_interval_seconds{instance="a"}', values: '3600x180'}
+      - {series: 'flare_backup_failed{instance="a"}', values: '1x180'}
+      - {series: 'flare_backup_rehearsal{instance="a"}', values: '1x180'}
+    promql_expr_test:
+      - expr: 'count by (alertname) (ALERTS{alertstate="firing"})'
+        eval_time: 3h
+        exp_samples: [{labels: '{alertname="FlareRestoreNotResumed"}', value: 1}]

@@ -125,6 +125,29 @@ groups:
         annotations:
           summary: "Scrubbing found {{ $labels.kind }} copies. A disk may be failing."
           command: flare scrub status
+      - alert: FlareBackupOverdue
+        # The age is NaN until the first backup has finished. FlareBackupFailed covers a first backup that fails.
+        expr: max(flare_backup_age_seconds) > 2 * (max(flare_backup_interval_seconds) > 0) unless max(flare_backup_rehearsal) == 1
+        for: 10m
+        labels: {severity: critical}
+        annotations:
+          summary: "The last good backup of the store is {{ $value | humanizeDuration }} old"
+          command: flare backup status
+      - alert: FlareBackupFailed
+        # Waits long enough for a retry to succeed.
+        expr: max(flare_backup_failed) == 1 unless max(flare_backup_rehearsal) == 1
+        for: 30m
+        labels: {severity: warning}
+        annotations:
+          summary: "The last scheduled backup of the store has failed"
+          command: flare backup status
+      - alert: FlareRestoreNotResumed
+        expr: max(flare_backup_rehearsal) == 1
+        for: 1h
+        labels: {severity: warning}
+        annotations:
+          summary: "The store was restored, and its events, replication, lifecycle rules and backups are still paused"
+          command: flare backup status
       - alert: FlareCertificateExpires
         expr: flare_tls_certificate_not_after - time() < 7 * 86400 or flare_nodes_tls_certificate_not_after - time() < 7 * 86400
         labels: {severity: critical}
