@@ -2,8 +2,8 @@ package flare.metadata;
 
 import flare.model.BlobId;
 import flare.model.BucketId;
-import flare.model.history.Author;
 import flare.model.UploadId;
+import flare.model.history.Author;
 import flare.model.history.BucketHistory;
 import flare.model.history.EncryptionRules;
 import flare.model.history.HistoryChange;

@@ -340,8 +340,9 @@ class StoreBackupTest {
             assertThat(EventReceiver.subscribe(server.objects, "object", "arn:minio:sqs::hook:webhook")
                             .statusCode())
                     .isEqualTo(200);
-            run(0, "backup schedule " + destination.directory() + " --key " + destination.key());
-            eventually(() -> assertThat(destination.list()).hasSize(1));
+            backUp("");
+            assertThat(run(0, "backup schedule " + destination.directory())).contains("backup 1 at");
+            run(0, "backup run --keep 9");
             restoreAndStart();
             hook.requests.set(0);
 
@@ -355,7 +356,7 @@ class StoreBackupTest {
             assertThat(run(1, "backup run")).contains("flare backup resume");
             await().during(Duration.ofSeconds(3)).untilAsserted(() -> {
                 assertThat(hook.requests).hasValue(0);
-                assertThat(destination.list()).hasSize(1);
+                assertThat(destination.list()).hasSize(2);
                 assertAllObjects();
             });
             assertThat(run(0, "status")).containsPattern("replication .* paused since the restore");
@@ -363,7 +364,7 @@ class StoreBackupTest {
             run(0, "backup resume");
             eventually(() -> assertThat(hook.accepted).isNotEmpty());
             eventually(() -> assertThat(server.objects.exists("expired")).isFalse());
-            eventually(() -> assertThat(destination.list()).hasSize(2));
+            eventually(() -> assertThat(destination.list()).hasSize(3));
         }
         server.close();
         server = new EmbeddedServer(root.resolve("store"), SETTINGS);

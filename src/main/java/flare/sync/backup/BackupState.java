@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The schedule, the last request and the results of whole-store backups, as the metadata stores them in worker cursors.
@@ -98,14 +99,18 @@ public record BackupState(
 
     /** Returns the last run for the current schedule's destination. */
     public Optional<BackupLog.Result> lastScheduledRun() {
-        return Optional.ofNullable(log.scheduled()).filter(last -> isScheduled(last.destination()));
+        return atScheduledDestination(log.scheduled()).or(() -> atScheduledDestination(log.lastGood()));
     }
 
     /** Returns the last good backup, at the schedule's destination if there is a schedule. */
     public Optional<BackupLog.Result> lastGood() {
         return schedule.isEmpty()
                 ? Optional.ofNullable(log.lastGood())
-                : Optional.ofNullable(log.lastScheduled()).filter(last -> isScheduled(last.destination()));
+                : atScheduledDestination(log.lastGood()).or(() -> atScheduledDestination(log.lastScheduled()));
+    }
+
+    private Optional<BackupLog.Result> atScheduledDestination(BackupLog.@Nullable Result result) {
+        return Optional.ofNullable(result).filter(run -> isScheduled(run.destination()));
     }
 
     /** Returns the time of the next scheduled backup. A last run in the future is ignored, because its clock was wrong. */
