@@ -117,16 +117,13 @@ final class FsckCommand implements Callable<Integer> {
                         : ""));
     }
 
-    /** Tries the disks first, so that the backup supplies only what they cannot. The last comparison reports the result. */
-    private void fetchLostData(String from) throws IOException {
+    /** The comparison that follows reports what is still damaged. */
+    private void fetchLostData(String from) {
         if (!disks || !repair || removal.isRequested()) {
             throw new ParameterException(
                     spec.commandLine(), "--from requires --disks and --repair. Run --remove-unreadable afterward.");
         }
-        destination.requirePrivateKey();
-        if (!server.read(readResult(), DiskReport.class).damaged().isEmpty()) {
-            destination.repair(server, from);
-        }
+        destination.repair(server, from);
     }
 
     private int compare() throws IOException {

@@ -43,6 +43,7 @@ import flare.s3.wire.Services;
 import flare.sync.events.listen.ChangeReaders;
 import flare.telemetry.Metrics;
 import flare.telemetry.audit.AuditLog;
+import flare.util.Lazy;
 import flare.util.io.DiskSet;
 import flare.util.memory.MemoryBudget;
 import java.time.Clock;
@@ -138,7 +139,7 @@ final class ApiRole {
         InitialDisks initialDisks = new InitialDisks(settings, nodes.map(), local::listedDisks);
         ProtectionFactory protection = new ProtectionFactory(settings, opened, nodes);
         protection.addWorker(repairFactory, initialDisks);
-        StoreBackups storeBackups = new StoreBackups(system, settings, opened, nodes, objects);
+        StoreBackups storeBackups = new StoreBackups(settings, opened, nodes, objects);
         Repair repair = repairFactory
                 .withLeaderWorker(repairFactory.deferred(StoreFlag.REHEARSAL, replication::createWorker))
                 .withLeaderWorker(storeBackups::createWorker)
@@ -194,7 +195,7 @@ final class ApiRole {
                         new KeyAdministration(objects.keys(), secret.secret()),
                         objects.locator(),
                         replication::administration,
-                        storeBackups::administration));
+                        new Lazy<>(() -> storeBackups.createAdministration(repair))));
         coding.start(system, admin.settings(), shutdown);
         protection.drainFormerNodes(local.former(), system, shutdown);
         Runnable refreshNodes = () -> {

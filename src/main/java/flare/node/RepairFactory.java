@@ -140,7 +140,7 @@ final class RepairFactory {
                 new BlockingMetadata(opened.metadata(), settings.repair().callTimeout());
         ChangeLogMetrics logMetrics = new ChangeLogMetrics(metrics.registry(), settings.changes());
         otherWorkers.add(term -> new TrimWorker(metadata, settings.changes(), logMetrics, Instant::now, term));
-        otherWorkers.add(term -> new HistoryTrimWorker(metadata, System::nanoTime));
+        otherWorkers.add(deferred(StoreFlag.REHEARSAL, term -> new HistoryTrimWorker(metadata, System::nanoTime)));
         ReadabilityCheck readability = readability(system, settings, opened, nodes);
         // A job would skip the objects whose data has not been fetched yet.
         otherWorkers.add(deferred(

@@ -2,6 +2,7 @@ package flare.node;
 
 import flare.admin.ProcessStatus;
 import flare.admin.backup.BackupAdministration;
+import flare.background.repair.Repair;
 import flare.background.worker.BlockingMetadata;
 import flare.background.worker.Worker;
 import flare.config.Settings;
@@ -12,11 +13,9 @@ import flare.node.startup.StartupRequests;
 import flare.object.service.StreamingObjectService;
 import flare.sync.backup.BackupWorker;
 import flare.sync.backup.StoreAccess;
-import flare.util.Lazy;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
-import org.apache.pekko.actor.typed.ActorSystem;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -33,14 +32,8 @@ final class StoreBackups {
     private final OpenedMetadata opened;
     private final KnownNodes nodes;
     private final StoreAccess store;
-    private final Lazy<BackupAdministration> administration;
 
-    StoreBackups(
-            ActorSystem<?> system,
-            Settings settings,
-            OpenedMetadata opened,
-            KnownNodes nodes,
-            StreamingObjectService objects) {
+    StoreBackups(Settings settings, OpenedMetadata opened, KnownNodes nodes, StreamingObjectService objects) {
         this.opened = opened;
         this.nodes = nodes;
         this.store = new StoreAccess(
@@ -49,16 +42,14 @@ final class StoreBackups {
                 objects.rewriter(),
                 objects.keys(),
                 nodes.map()::hasNearlyFullNode);
-        this.administration = new Lazy<>(() -> new BackupAdministration(
-                store, RepairFactory.readability(system, settings, opened, nodes), InstantSource.system()));
     }
 
     Worker createWorker(long term) {
         return new BackupWorker(store, InstantSource.system(), System::nanoTime, term);
     }
 
-    BackupAdministration administration() {
-        return administration.get();
+    BackupAdministration createAdministration(Repair repair) {
+        return new BackupAdministration(store, repair::findLostBlobs, InstantSource.system());
     }
 
     /** Fetches the data if this process runs the restore. Any other process waits without a time limit. */

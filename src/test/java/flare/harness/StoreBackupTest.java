@@ -22,6 +22,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.Base64;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
@@ -136,11 +137,43 @@ class StoreBackupTest {
 
         objects.remove("abandoned");
         server = new EmbeddedServer(root.resolve("image"), SETTINGS);
-        put("with the same blob id", LARGE);
+        put("with-the-same-blob-id", LARGE);
         backUp("");
 
         restoreAndStart();
         assertAllObjects();
+    }
+
+    @Test
+    void includesTheFileKeyUntilAStaticKeyHasReplacedIt() throws Exception {
+        objects.put("encrypted", new byte[LARGE]);
+        server.objects.send("PUT", "/object/encrypted", new byte[LARGE], "x-amz-server-side-encryption", "AES256");
+        server.close();
+        String staticKey =
+                "\nflare.encryption.static-key = \"main:" + Base64.getEncoder().encodeToString(new byte[32]) + '"';
+        server = new EmbeddedServer(root.resolve("store"), SETTINGS + staticKey);
+        backUp("");
+        assertThat(destination.verify(0)).doesNotContain("static key");
+        run(0, "encryption rotate-key --new-file-key");
+        assertThat(run(0, "backup run")).contains("static key");
+        assertThat(destination.verify(0)).contains("static key");
+        server.close();
+
+        destination.restore(0, root.resolve("restored"), ONE_NODE, "--backup", "1");
+
+        server = new EmbeddedServer(root.resolve("restored"), SETTINGS);
+        assertAllObjects();
+    }
+
+    @Test
+    @Tag("full")
+    void aRunFailsIfAnObjectIsUnreadable() throws IOException {
+        put("lost", LARGE);
+        Files.delete(chunkFiles(LARGE).getFirst());
+
+        assertThat(run(1, "backup run " + destination.directory() + " --key " + destination.key()))
+                .contains("No backup was made", "flare fsck");
+        assertThat(destination.list()).isEmpty();
     }
 
     @Test
@@ -291,9 +324,16 @@ class StoreBackupTest {
         String repair = "fsck --disks --repair --from " + destination.directory() + " --key " + destination.key();
         run(0, "recode cancel");
 
-        // The second round finds the blob under a new id.
+        // The second round finds the blob under a new id, and corrupt instead of missing.
         for (int round = 0; round < 2; round++) {
-            chunkFiles(LARGE).forEach(file -> assertThat(file.toFile().delete()).isTrue());
+            for (Path file : chunkFiles(LARGE)) {
+                if (round == 0) {
+                    Files.delete(file);
+                } else {
+                    flipMiddleBit(file);
+                    run(1, "scrub start --wait");
+                }
+            }
             assertThat(run(1, "fsck --disks --repair")).contains("damaged: object/lost");
             assertThat(run(0, repair)).contains("Fetched 1 of 1 unreadable blob");
             assertAllObjects();
@@ -302,7 +342,6 @@ class StoreBackupTest {
         put("newer", 400_000);
         chunkFiles(400_000).forEach(file -> assertThat(file.toFile().delete()).isTrue());
         assertThat(run(1, repair)).contains("Fetched 0 of 1", "damaged: object/newer");
-        assertThat(run(1, "backup run")).contains("No backup was made", "flare fsck");
         run(0, "fsck");
     }
 
@@ -314,9 +353,7 @@ class StoreBackupTest {
         backUp("");
         server.close();
         Path file = largest(destination.directory());
-        byte[] bytes = Files.readAllBytes(file);
-        bytes[bytes.length / 2] ^= 1;
-        Files.write(file, bytes);
+        flipMiddleBit(file);
         Path restored = root.resolve("restored");
 
         assertThat(destination.restore(1, restored, ONE_NODE)).contains(file.getFileName() + " is damaged", "1 blob");
@@ -403,6 +440,12 @@ class StoreBackupTest {
         return DurableFiles.files(root.resolve("store/data-1")).stream()
                 .filter(file -> Math.abs(file.toFile().length() - size) < 1024)
                 .toList();
+    }
+
+    private static void flipMiddleBit(Path file) throws IOException {
+        byte[] bytes = Files.readAllBytes(file);
+        bytes[bytes.length / 2] ^= 1;
+        Files.write(file, bytes);
     }
 
     private static Path largest(Path directory) throws IOException {

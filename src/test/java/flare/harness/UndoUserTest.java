@@ -39,7 +39,8 @@ class UndoUserTest {
     @BeforeAll
     static void start(@TempDir Path temporary) throws Exception {
         directory = temporary;
-        open();
+        server = new EmbeddedServer(directory, KEYS);
+        client = new GoldenServer(server.flare.objects());
         for (String user : List.of("app", "script")) {
             client.order(server.flare.admin(), "/admin/users/" + user, """
                     {"accessKey": "%s-key", "secretKey": "%s"}""".formatted(user, SECRET));

@@ -2,16 +2,13 @@ package flare.admin.backup;
 
 import flare.admin.json.BackupRequest;
 import flare.admin.json.BackupStatus;
-import flare.background.repair.ReadabilityCheck;
+import flare.background.repair.LostBlobs;
 import flare.background.worker.BlockingMetadata;
 import flare.metadata.Command;
 import flare.metadata.FeatureLevel;
-import flare.metadata.HistoryQuery;
-import flare.metadata.Query;
 import flare.metadata.StoreFlag;
 import flare.metadata.WorkerCursor;
 import flare.metadata.backup.BackupException;
-import flare.model.BlobId;
 import flare.model.Fault;
 import flare.model.FlareException;
 import flare.sync.backup.BackupPlan;
@@ -29,14 +26,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
-import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.stream.Collectors;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -49,14 +41,14 @@ public final class BackupAdministration {
 
     private final StoreAccess store;
     private final BlockingMetadata metadata;
-    private final ReadabilityCheck readability;
+    private final Supplier<LostBlobs> lostBlobs;
     private final InstantSource clock;
     private final AtomicBoolean repairing = new AtomicBoolean();
 
-    public BackupAdministration(StoreAccess store, ReadabilityCheck readability, InstantSource clock) {
+    public BackupAdministration(StoreAccess store, Supplier<LostBlobs> lostBlobs, InstantSource clock) {
         this.store = store;
         this.metadata = store.metadata();
-        this.readability = readability;
+        this.lostBlobs = lostBlobs;
         this.clock = clock;
     }
 
@@ -222,8 +214,9 @@ public final class BackupAdministration {
             Repository repository = location.open();
             Manifest backup = repository.select(Optional.empty());
             backup.requireStore(store.cluster().clusterId().toString(), key);
+            LostBlobs lost = lostBlobs.get();
             Path scratch = Files.createTempDirectory("flare-repair-");
-            return new BlobFetch(store, this::findUnreadable, scratch, new Meter()).run(repository, key, backup);
+            return new BlobFetch(store, lost::find, scratch, new Meter()).run(repository, key, backup);
         } catch (IOException | IllegalArgumentException e) {
             throw new FlareException(
                     Fault.CONFLICT,
@@ -233,22 +226,5 @@ public final class BackupAdministration {
         } finally {
             repairing.set(false);
         }
-    }
-
-    private Set<BlobId> findUnreadable(List<Query.ScannedSlice> slices) {
-        Map<BlobId, Long> sizes = new HashMap<>();
-        for (Query.ScannedSlice slice : slices) {
-            sizes.put(slice.blob(), slice.size());
-            sizes.put(slice.latest(), slice.size());
-        }
-        List<BlobId> blobs = List.copyOf(sizes.keySet());
-        List<HistoryQuery.EarlierData> data = new ArrayList<>();
-        for (BlobId blob : blobs) {
-            HistoryQuery.BlobRange whole = new HistoryQuery.BlobRange(blob, 0, sizes.getOrDefault(blob, 0L));
-            data.add(new HistoryQuery.EarlierData("", data.size(), List.of(whole)));
-        }
-        return readability.check(data).unreadableVersions().stream()
-                .map(position -> blobs.get(Math.toIntExact(position)))
-                .collect(Collectors.toSet());
     }
 }

@@ -225,6 +225,11 @@ public final class Repair {
                 settings.batch());
     }
 
+    /** Repairs what the disks allow, and blocks until it knows the rest. */
+    public LostBlobs findLostBlobs() {
+        return new LostBlobs(diskCheck(true), new ReadabilityCheck(metadata, verifier()::verify));
+    }
+
     /** Lists the unreadable objects. If {@code confirmed}, repairs what it can and removes the others. */
     public Iterator<RemovalReport> removeUnreadable(boolean confirmed) {
         return new UnreadableRemoval(

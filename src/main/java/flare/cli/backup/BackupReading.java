@@ -60,7 +60,7 @@ abstract class BackupReading implements Callable<Integer> {
                             meter.totalBytes(),
                             () -> Text.bytes(meter.doneBytes()) + " of " + Text.bytes(meter.totalBytes()));
                 } else {
-                    line.close();
+                    line.clear();
                 }
             });
             return run(options.location(destination).open(), spec.commandLine().getOut());

@@ -119,9 +119,4 @@ public final class DestinationOptions {
                     + Text.count(result.found(), "unreadable blob") + " from the backup");
         });
     }
-
-    /** Fails for a missing or wrong kind of key, before a long check that would be useless without it. */
-    public void requirePrivateKey() {
-        var _ = privateKey();
-    }
 }

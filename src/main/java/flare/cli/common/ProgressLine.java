@@ -119,7 +119,12 @@ public final class ProgressLine implements LongConsumer, AutoCloseable {
         if (ticker != null) {
             ticker.cancel();
         }
+        clear();
+    }
+
+    public synchronized void clear() {
         if (written) {
+            written = false;
             out.print("\r\033[K");
             out.flush();
         }

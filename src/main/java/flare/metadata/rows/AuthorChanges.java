@@ -2,12 +2,14 @@ package flare.metadata.rows;
 
 import flare.metadata.codec.HistoryCodec;
 import flare.metadata.wire.HistoryRecordRow;
+import flare.metadata.wire.ObjectRow;
 import flare.model.history.Author;
 import flare.model.history.HistoryChange.Kind;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalLong;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The changes that one author has made to a key after a point (invariant U7).
@@ -21,9 +23,9 @@ record AuthorChanges(OptionalLong first, Optional<String> conflict) {
 
     /**
      * @param sequences the key's records after the point. A list longer than {@link #MAX_RECORDS} may be incomplete.
-     * @param exists true if the key has a current object
+     * @param current the key's current object
      */
-    static AuthorChanges find(HistoryRows history, Author author, List<Long> sequences, boolean exists) {
+    static AuthorChanges find(HistoryRows history, Author author, List<Long> sequences, @Nullable ObjectRow current) {
         int count = sequences.size();
         if (count > MAX_RECORDS) {
             String reason = "The key has more than " + MAX_RECORDS
@@ -40,7 +42,7 @@ record AuthorChanges(OptionalLong first, Optional<String> conflict) {
                     !record.hasBefore()
                             && (i + 1 < count
                                     ? history.record(sequences.get(i + 1)).hasBefore()
-                                    : exists);
+                                    : current != null);
                 case INTERNAL -> false;
             };
             Optional<Author> changedBy = HistoryCodec.decode(record.getAuthor());
@@ -51,6 +53,13 @@ record AuthorChanges(OptionalLong first, Optional<String> conflict) {
                 String other =
                         changedBy.map(Author::user).orElse(record.getSource().toLowerCase(Locale.ROOT));
                 return new AuthorChanges(first, Optional.of("Someone else (" + other + ") changed the key later"));
+            }
+            // The removal of an unreadable version erases the record of the write that has replaced it.
+            ObjectRow after =
+                    i + 1 < count ? history.record(sequences.get(i + 1)).getBefore() : current;
+            if (changesObject && selected && after != null && after.getVersion() > record.getPoint()) {
+                return new AuthorChanges(
+                        first, Optional.of("The key was changed later, and the history does not say by whom"));
             }
         }
         return new AuthorChanges(first, Optional.empty());

@@ -169,7 +169,7 @@ public final class RestoreScan {
     private Optional<Difference> compareForAuthor(ObjectKey key, Author selected) {
         ObjectRow current = new VersionRows(rows).current(bucket, key);
         List<Long> sequences = history.changes(key.bytes(), job.getPointSequence(), AuthorChanges.MAX_RECORDS + 1);
-        AuthorChanges changes = AuthorChanges.find(history, selected, sequences, current != null);
+        AuthorChanges changes = AuthorChanges.find(history, selected, sequences, current);
         extents.chargeRecords(sequences.size());
         Optional<Difference> skipped = changes.conflict()
                 .map(reason -> new Difference(

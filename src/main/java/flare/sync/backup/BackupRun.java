@@ -144,6 +144,7 @@ final class BackupRun {
         // The index is written after a failure too, so that the next pass continues from there.
         try (Closeable _ = catalog::writeIndex;
                 BackupPass pass = new BackupPass(store, snapshot, catalog, key, this::newWriter, name, meter)) {
+            hold.beginSending();
             pass.sendBlobs(hold);
             hold.end();
             root = pass.sendMetadata(fileKeys);
@@ -167,14 +168,13 @@ final class BackupRun {
     private boolean collectKeys(List<String> fingerprints, List<byte[]> into) {
         EncryptionKeys.State state = store.metadata().await(store.keys().state());
         for (String fingerprint : fingerprints) {
-            if (state.staticKey().isEmpty()) {
-                // A key that is lost for good stays in the list, but the newest key must be there.
-                store.keys().fileKey(fingerprint).ifPresentOrElse(into::add, () -> {
-                    if (fingerprint.equals(fingerprints.getLast())) {
-                        throw new FlareException(
-                                Fault.UNAVAILABLE, "The encryption key " + fingerprint + " is missing");
-                    }
-                });
+            Optional<byte[]> fileKey = store.keys().fileKey(fingerprint);
+            fileKey.ifPresent(into::add);
+            // A key that is lost for good stays in the list, but the newest one must be available.
+            if (fileKey.isEmpty()
+                    && fingerprint.equals(fingerprints.getLast())
+                    && state.missing().contains(fingerprint)) {
+                throw new FlareException(Fault.UNAVAILABLE, "The encryption key " + fingerprint + " is missing");
             }
         }
         return into.size() < fingerprints.size();

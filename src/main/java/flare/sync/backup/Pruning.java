@@ -35,7 +35,11 @@ final class Pruning {
         List<Name> expired = new ArrayList<>();
         boolean isExpired = false;
         boolean knowsAllUses = true;
+        long next = newest;
         for (Name name : newestFirst) {
+            // After a gap, the listing may have left out a backup that is kept.
+            knowsAllUses &= isExpired || name.number() >= next;
+            next = name.number() - 1;
             try {
                 if (!isExpired) {
                     Manifest backup = repository.manifest(name);

@@ -2,6 +2,7 @@ package flare.sync.backup;
 
 import flare.metadata.Session;
 import java.time.Duration;
+import java.util.OptionalLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -22,6 +23,7 @@ final class ReclaimHold {
     private final LongSupplier nanoTime;
     private Session.@Nullable Pin pin;
     private long sinceNanos;
+    private OptionalLong sendingSinceNanos = OptionalLong.empty();
     private boolean closed;
 
     ReclaimHold(Supplier<Session.Pin> pins, BooleanSupplier isNearlyFull, LongSupplier nanoTime) {
@@ -34,6 +36,12 @@ final class ReclaimHold {
         end();
         pin = closed ? null : pins.get();
         sinceNanos = nanoTime.getAsLong();
+        sendingSinceNanos = OptionalLong.empty();
+    }
+
+    /** Starts the shorter limit. Every pass has to prepare first, so no pass could end in time if that counted. */
+    synchronized void beginSending() {
+        sendingSinceNanos = OptionalLong.of(nanoTime.getAsLong());
     }
 
     synchronized boolean isHeld() {
@@ -42,8 +50,11 @@ final class ReclaimHold {
 
     /** The backup's own thread cannot do this, because it may hang at the destination. */
     synchronized void endIfTooLong() {
-        Duration limit = isNearlyFull.getAsBoolean() ? LIMIT_IF_NEARLY_FULL : LIMIT;
-        if (nanoTime.getAsLong() - sinceNanos > limit.toNanos()) {
+        long now = nanoTime.getAsLong();
+        boolean isSendingTooLong = sendingSinceNanos.isPresent()
+                && isNearlyFull.getAsBoolean()
+                && now - sendingSinceNanos.getAsLong() > LIMIT_IF_NEARLY_FULL.toNanos();
+        if (isSendingTooLong || now - sinceNanos > LIMIT.toNanos()) {
             end();
         }
     }

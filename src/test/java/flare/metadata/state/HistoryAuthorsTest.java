@@ -7,6 +7,7 @@ import flare.metadata.Command;
 import flare.metadata.FeatureLevel;
 import flare.metadata.HistoryCommand;
 import flare.metadata.HistoryQuery;
+import flare.metadata.Query;
 import flare.metadata.codec.EntryCodec;
 import flare.metadata.codec.Envelope;
 import flare.metadata.codec.LogTime;
@@ -66,6 +67,22 @@ class HistoryAuthorsTest extends HistoryFixture {
                 .singleElement()
                 .asString()
                 .contains("too many");
+    }
+
+    @Test
+    void skipsAKeyWhoseLaterChangeWasErasedWithALostVersion() throws Exception {
+        raiseLevel();
+        long point = write("key", 1);
+        long lost = accept(new ChangeCommand.WithCause<>(ANN, upload("key", 2))).version();
+        write("key", 3);
+        accept(new Command.DiscardVersion(BUCKET, KEY, lost));
+
+        accept(new HistoryCommand.StartRestore(BUCKET, point, KeySelection.ALL, false, EncryptionRules.BUCKET, AUTHOR));
+        finishJob();
+
+        assertThat(state.query(new Query.StatObject(BUCKET, KEY, Optional.empty()))
+                        .size())
+                .isEqualTo(3);
     }
 
     private void raiseLevel() throws Exception {

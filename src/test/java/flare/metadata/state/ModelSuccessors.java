@@ -38,7 +38,7 @@ final class ModelSuccessors {
         ModelEntry.require(old.size == add.successor().size(), Fault.INVALID_ARGUMENT, "size");
         state.copies.create(add.successor(), old.size);
         old.successor = add.successor().id();
-        if (cluster.featureLevel() >= 13) {
+        if (cluster != null && cluster.featureLevel() >= 13) {
             state.blobs.get(old.successor).origin = origin(add.blob());
         }
         return new Command.Done();

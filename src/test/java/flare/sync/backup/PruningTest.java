@@ -84,6 +84,17 @@ class PruningTest {
         assertThat(repository.listBundles().test(unknown)).isFalse();
     }
 
+    @Test
+    void keepsTheDataOfABackupThatTheListingHasLeftOut() throws IOException {
+        Bundle unlisted = bundle(2);
+        addBackup(1, 0);
+        addBackup(3, 0);
+
+        Pruning.run(repository, Retention.parse("5"));
+
+        assertThat(repository.listBundles().test(unlisted)).isTrue();
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"0", "0d", "6m", "-1", "", "7 days"})
     void rejectsARuleThatMightKeepLessThanIntended(String rule) {

@@ -28,6 +28,8 @@ class ReclaimHoldTest {
     void endsSoonIfADiskIsNearlyFull() {
         hold.begin();
         nearlyFull.set(true);
+        assertThat(pinsAfter(Duration.ofMinutes(5))).isOne();
+        hold.beginSending();
 
         assertThat(pinsAfter(Duration.ofSeconds(10))).isOne();
         assertThat(pinsAfter(Duration.ofSeconds(30))).isZero();

@@ -1,7 +1,9 @@
 package flare.sync.backup.files;
 
+import flare.metadata.backup.BackupException;
 import flare.util.io.DurableFiles;
 import flare.util.io.IoReason;
+import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -59,11 +61,26 @@ record DirectoryDestination(Path root) implements Destination {
     @Override
     public Optional<InputStream> open(String name) throws IOException {
         try {
-            return Optional.of(Files.newInputStream(root.resolve(name)));
+            return Optional.of(new FilterInputStream(Files.newInputStream(root.resolve(name))) {
+                @Override
+                public int read(byte[] into, int offset, int length) throws IOException {
+                    try {
+                        return in.read(into, offset, length);
+                    } catch (IOException e) {
+                        throw describeReadError(name, e);
+                    }
+                }
+            });
         } catch (NoSuchFileException e) {
             requireRoot();
             return Optional.empty();
         }
+    }
+
+    /** A bad sector or a checksum failure counts as damage of one file, as long as the file system still works. */
+    private IOException describeReadError(String name, IOException cause) throws IOException {
+        DurableFiles.children(root);
+        return new BackupException(name + " cannot be read: " + IoReason.of(cause));
     }
 
     @Override

@@ -74,7 +74,8 @@ final class FileCipher {
     void encrypt(int frame, boolean isLast, byte[] plain, int length, ByteBuffer out) {
         try {
             init(Cipher.ENCRYPT_MODE, frame, isLast);
-            out.position(out.position() + cipher.doFinal(plain, 0, length, out.array(), out.position()));
+            out.position(
+                    out.position() + cipher.doFinal(plain, 0, length, out.array(), out.arrayOffset() + out.position()));
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException("Cannot encrypt frame " + frame + " of " + file, e);
         }

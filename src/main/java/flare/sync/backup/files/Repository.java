@@ -193,6 +193,9 @@ public record Repository(String address, Destination destination) {
     private int write(String file, List<String> lines) throws IOException {
         byte[] text = ChecksummedText.encode(
                 FORMAT, Stream.concat(Stream.of(file), lines.stream()).toList());
+        if (text.length > MAX_TEXT_BYTES) {
+            throw new IOException(file + " would have " + text.length + " bytes, but the limit is " + MAX_TEXT_BYTES);
+        }
         destination.put(file, ByteBuffer.wrap(text));
         return text.length;
     }

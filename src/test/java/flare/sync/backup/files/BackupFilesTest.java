@@ -101,6 +101,19 @@ class BackupFilesTest {
     }
 
     @Test
+    void aReadErrorIsDamageOfItsFile() throws IOException {
+        Bundle bundle = write(random(10));
+        Path file = directory.resolve(bundle.files().getFirst());
+        // A directory can be opened, but not read.
+        Files.delete(file);
+        Files.createDirectory(file);
+
+        assertThatThrownBy(() -> read(bundle, KEY))
+                .isInstanceOf(BackupException.class)
+                .hasMessageStartingWith(bundle.files().getFirst());
+    }
+
+    @Test
     void derivesThePublicKeyAsRfc7748Does() {
         String encoded =
                 "302e020100300506032b656e04220420" + "77076d0a7318a57d3c16c17251b26645df4c2f87ebc0992ab177fba51db92c2a";
