@@ -47,13 +47,13 @@ class StoreBackupTest {
     private static final int LARGE = 600_000;
 
     private final Path root;
-    private final BackupDestination destination;
+    private final BackupDirectory destination;
     private final Map<String, byte[]> objects = new TreeMap<>();
     private EmbeddedServer server;
 
     StoreBackupTest(@TempDir Path root) throws IOException {
         this.root = root;
-        this.destination = BackupDestination.create(root);
+        this.destination = BackupDirectory.create(root);
         this.server = new EmbeddedServer(root.resolve("store"), SETTINGS);
     }
 
@@ -198,14 +198,14 @@ class StoreBackupTest {
         assertThat(run(1, run)).contains("needs --key");
         assertThat(run(1, run + "/absent --key " + destination.key())).contains("/absent", "No such file");
         backUp("");
-        BackupDestination other = BackupDestination.create(root.resolve("other"));
+        BackupDirectory other = BackupDirectory.create(root.resolve("other"));
         assertThat(run(1, run + " --key " + other.key())).contains("wrong key");
         assertThat(run(1, run + " --keep 6m")).contains("Invalid retention");
-        assertThat(new BackupDestination(destination.directory(), other.key()).verify(1))
+        assertThat(new BackupDirectory(destination.directory(), other.key()).verify(1))
                 .contains("wrong key");
-        assertThat(new BackupDestination(destination.directory(), Path.of(destination.key() + ".pub")).verify(2))
+        assertThat(new BackupDirectory(destination.directory(), Path.of(destination.key() + ".pub")).verify(2))
                 .contains("only the public half");
-        assertThat(BackupDestination.command(
+        assertThat(BackupDirectory.command(
                         1, "backup", "key", destination.key().toString()))
                 .contains("already exists");
         try (EmbeddedServer stranger = new EmbeddedServer(root.resolve("stranger"), SETTINGS)) {

@@ -31,14 +31,14 @@ class StoredBackupTest {
     /** Writes the archive to the directory in the first argument. */
     public static void main(String[] arguments) throws Exception {
         Path work = Files.createTempDirectory("flare-backup");
-        BackupDestination destination = BackupDestination.create(work.resolve("archive"));
+        BackupDirectory destination = BackupDirectory.create(work.resolve("archive"));
         GoldenStore.LEVEL_12_DISKS.unpack(work.resolve("store"));
         try (Flare flare = GoldenStore.LEVEL_12_DISKS.start(work.resolve("store"), Map.of())) {
             await().atMost(Duration.ofMinutes(1))
                     .ignoreExceptionsInstanceOf(IOException.class)
                     .until(() -> Admin.post(flare.admin(), "/admin/settings?feature-level=13") != null);
             for (int run = 0; run < 2; run++) {
-                BackupDestination.command(
+                BackupDirectory.command(
                         0,
                         "backup",
                         "run",
@@ -60,7 +60,7 @@ class StoredBackupTest {
         try (InputStream archive = StoredBackupTest.class.getResourceAsStream(ARCHIVE)) {
             GoldenServer.unpack(Objects.requireNonNull(archive), directory);
         }
-        BackupDestination destination = new BackupDestination(directory.resolve("backups"), directory.resolve("key"));
+        BackupDirectory destination = new BackupDirectory(directory.resolve("backups"), directory.resolve("key"));
         assertThat(destination.verify(0)).contains("Intact backups: 1, 2");
 
         destination.restore(0, directory.resolve("store"), ROOT);

@@ -17,11 +17,11 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /** A directory with whole-store backups, with its key and the commands that need no server. */
-record BackupDestination(Path directory, Path key) {
+record BackupDirectory(Path directory, Path key) {
 
-    static BackupDestination create(Path parent) throws IOException {
-        BackupDestination created =
-                new BackupDestination(Files.createDirectories(parent.resolve("backups")), parent.resolve("key"));
+    static BackupDirectory create(Path parent) throws IOException {
+        BackupDirectory created =
+                new BackupDirectory(Files.createDirectories(parent.resolve("backups")), parent.resolve("key"));
         command(0, "backup", "key", created.key.toString());
         return created;
     }
