@@ -187,7 +187,8 @@ final class FsckCommand implements Callable<Integer> {
             out.println("The check is incomplete: copies on nodes that could not be checked are not counted as "
                     + "missing, so more copies may be missing.");
             if (!result.damaged().isEmpty()) {
-                out.println("Do not delete the damaged objects while those nodes may still return with their data.");
+                out.println("Do not delete the damaged objects while those nodes may still return with their data."
+                        + " If they are gone for good, run 'flare fsck --disks --remove-unreadable'.");
             }
         }
         out.println("On disk but not recorded: " + Text.count(result.orphans(), "orphan") + ", "

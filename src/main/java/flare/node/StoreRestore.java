@@ -7,6 +7,7 @@ import flare.metadata.WorkerCursor;
 import flare.metadata.recovery.MetadataImport;
 import flare.model.text.Plurals;
 import flare.node.process.ShutdownStack;
+import flare.node.startup.RestoredDisks;
 import flare.sync.backup.BlobFetch;
 import flare.sync.backup.Meter;
 import flare.sync.backup.StoreAccess;

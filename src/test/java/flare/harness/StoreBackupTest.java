@@ -90,7 +90,7 @@ class StoreBackupTest {
         }
         assertThat(destination.list().findValuesAsText("number")).containsExactly("4", "5");
         assertThat(destination.bytes()).isBetween(1_000_000L, 1_100_000L);
-        assertThat(destination.verify(0)).contains("Intact backups: 4, 5");
+        assertThat(destination.verify(0)).contains("intact backups: 4, 5");
     }
 
     @Test
@@ -184,7 +184,7 @@ class StoreBackupTest {
 
         backUp("");
 
-        assertThat(destination.verify(1)).contains("Intact backups: 2. Damaged backups: 1");
+        assertThat(destination.verify(1)).contains("intact backups: 2. Damaged: 1");
 
         backUp("");
         Files.delete(
@@ -205,8 +205,7 @@ class StoreBackupTest {
                 .contains("wrong key");
         assertThat(new BackupDirectory(destination.directory(), Path.of(destination.key() + ".pub")).verify(2))
                 .contains("only the public half");
-        assertThat(BackupDirectory.command(
-                        1, "backup", "key", destination.key().toString()))
+        assertThat(BackupDirectory.command(1, "backup", "key", destination.key().toString()))
                 .contains("already exists");
         try (EmbeddedServer stranger = new EmbeddedServer(root.resolve("stranger"), SETTINGS)) {
             await().until(() -> Admin.featureLevel(stranger.flare.admin()) == FeatureLevel.SUPPORTED);
@@ -215,7 +214,7 @@ class StoreBackupTest {
                     .contains("another store");
         }
         assertThat(destination.restore(1, root.resolve("store"), Map.of())).contains("needs empty directories");
-        assertThat(destination.verify(0)).contains("Intact backups: 1\n");
+        assertThat(destination.verify(0)).contains("intact backups: 1\n");
 
         Files.move(destination.directory(), root.resolve("unmounted"));
         Files.createDirectory(destination.directory());

@@ -61,8 +61,10 @@ class StoredBackupTest {
             GoldenServer.unpack(Objects.requireNonNull(archive), directory);
         }
         BackupDirectory destination = new BackupDirectory(directory.resolve("backups"), directory.resolve("key"));
-        assertThat(destination.verify(0)).contains("Intact backups: 1, 2");
+        assertThat(destination.verify(0)).contains("intact backups: 1, 2");
 
+        assertThat(destination.restore(1, directory.resolve("store"), Map.of())).contains("had root credentials");
+        assertThat(directory.resolve("store/meta")).doesNotExist();
         destination.restore(0, directory.resolve("store"), ROOT);
 
         try (MockProvider provider = new MockProvider(Clock.systemUTC());

@@ -82,7 +82,7 @@ public final class BackupCommand extends CommandGroup {
                     boolean noWait,
             @Parameters(paramLabel = "DEST", arity = "0..1", description = DestinationOptions.DESCRIPTION) @Nullable
                     String destination) {
-        String key = options.key().map(BackupKey::publicPem).orElse(null);
+        String key = options.publicKey(server);
         BackupStatus started = server.read(
                 server.postAndWait(PATH + "/run", options.request(server, destination, key, run, 0)),
                 BackupStatus.class);
@@ -113,6 +113,9 @@ public final class BackupCommand extends CommandGroup {
     private static BackupStatus await(AdminConnection server, BackupStatus started) {
         ProgressPoller poller = new ProgressPoller(server);
         BackupStatus status = started;
+        Thread onInterrupt = new Thread(
+                () -> server.err().println("\nThe backup continues on the server. 'flare backup cancel' stops it."));
+        Runtime.getRuntime().addShutdownHook(onInterrupt);
         try (ProgressLine line = server.progressLine("Backing up")) {
             while (status.served() < started.request()) {
                 Optional<BackupStatus> polled = poller.poll(PATH, BackupStatus.class);
@@ -126,6 +129,7 @@ public final class BackupCommand extends CommandGroup {
                 }
             }
         }
+        Runtime.getRuntime().removeShutdownHook(onInterrupt);
         return status;
     }
 
@@ -147,7 +151,7 @@ public final class BackupCommand extends CommandGroup {
                             description = "The time between two backups (default: 1d).")
                     Duration interval,
             @Parameters(paramLabel = "DEST", description = DestinationOptions.DESCRIPTION) String destination) {
-        String key = options.key().map(BackupKey::publicPem).orElse(null);
+        String key = options.publicKey(server);
         server.postAndWait(
                 PATH + "/schedule",
                 options.request(server, destination, key, run, interval.toSeconds()),

@@ -6,6 +6,7 @@ import flare.model.text.Durations;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** The text that describes whole-store backups. */
 public final class BackupLines {
@@ -24,10 +25,13 @@ public final class BackupLines {
                                 + schedule.destination()
                                 + (schedule.next() == null ? "" : ", next at " + schedule.next())));
         out.println("last      " + (status.lastGood() == null ? "none" : describe(status.lastGood())));
-        if (status.failure() != null) {
-            out.println("failed    " + status.failure().time() + ": "
-                    + Text.printable(String.valueOf(status.failure().error())));
-        }
+        Stream.concat(Stream.ofNullable(status.failure()), Stream.ofNullable(status.result()))
+                .filter(run -> run.error() != null)
+                .filter(run -> status.lastGood() == null
+                        || run.ageSeconds() <= status.lastGood().ageSeconds())
+                .distinct()
+                .forEach(run -> out.println("failed    " + run.time() + " at " + run.destination() + ": "
+                        + Text.printable(String.valueOf(run.error()))));
         if (status.running() != null) {
             out.println("running   " + describe(status.running()));
         }

@@ -35,6 +35,7 @@ import picocli.CommandLine.Spec;
 abstract class BackupReading implements Callable<Integer> {
 
     private static final Duration PROGRESS_INTERVAL = Duration.ofMillis(250);
+    private static final Duration LOG_INTERVAL = Duration.ofSeconds(15);
 
     @Spec
     CommandSpec spec;
@@ -55,14 +56,18 @@ abstract class BackupReading implements Callable<Integer> {
         try (ProgressLine line = new ProgressLine(spec.commandLine().getErr(), "Reading", ProgressLine.onTerminal())) {
             DaemonThreads.repeat(timer, PROGRESS_INTERVAL, PROGRESS_INTERVAL, () -> {
                 if (meter.doneBytes() < meter.totalBytes()) {
-                    line.show(
-                            meter.doneBytes(),
-                            meter.totalBytes(),
-                            () -> Text.bytes(meter.doneBytes()) + " of " + Text.bytes(meter.totalBytes()));
+                    line.show(meter.doneBytes(), meter.totalBytes(), this::describeProgress);
                 } else {
                     line.clear();
                 }
             });
+            if (!ProgressLine.onTerminal()) {
+                DaemonThreads.repeat(timer, LOG_INTERVAL, LOG_INTERVAL, () -> {
+                    if (meter.doneBytes() < meter.totalBytes()) {
+                        spec.commandLine().getErr().println("Read " + describeProgress());
+                    }
+                });
+            }
             return run(options.location(destination).open(), spec.commandLine().getOut());
         } catch (IOException e) {
             throw new CommandFailedException("Cannot " + spec.name() + " " + destination + ": " + IoReason.of(e));
@@ -72,6 +77,10 @@ abstract class BackupReading implements Callable<Integer> {
         } finally {
             timer.shutdownNow();
         }
+    }
+
+    private String describeProgress() {
+        return Text.bytes(meter.doneBytes()) + " of " + Text.bytes(meter.totalBytes());
     }
 
     @Command(name = "list", description = "List the backups at a destination. It needs no key and no server.")
@@ -156,8 +165,9 @@ abstract class BackupReading implements Callable<Integer> {
                 return report.problems().isEmpty() ? 0 : ExitCode.FAILURE;
             }
             report.problems().forEach(problem -> out.println("damaged: " + problem));
-            out.println("Read " + Text.bytes(report.bytes()) + ". Intact backups: " + numbers(report.intact())
-                    + (report.damaged().isEmpty() ? "" : ". Damaged backups: " + numbers(report.damaged())));
+            out.println("Read " + Text.bytes(report.bytes()) + ". Numbers of the intact backups: "
+                    + numbers(report.intact())
+                    + (report.damaged().isEmpty() ? "" : ". Damaged: " + numbers(report.damaged())));
             if (!report.problems().isEmpty()) {
                 out.println(
                         "Replace the damaged files if you have copies. Otherwise move them away and run 'flare backup"

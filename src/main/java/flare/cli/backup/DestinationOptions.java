@@ -58,7 +58,7 @@ public final class DestinationOptions {
                 .orElse(null);
     }
 
-    Optional<BackupKey> key() {
+    private Optional<BackupKey> key() {
         if (keyFile == null) {
             return Optional.empty();
         }
@@ -69,6 +69,18 @@ public final class DestinationOptions {
         } catch (IllegalArgumentException e) {
             throw new CommandFailedException(ExitCode.USAGE, keyFile + " is not a backup key: " + e.getMessage() + ".");
         }
+    }
+
+    @Nullable
+    String publicKey(AdminConnection server) {
+        Optional<BackupKey> key = key();
+        if (key.filter(BackupKey::hasPrivateHalf).isPresent()) {
+            server.err()
+                    .println(
+                            "flare: warning: " + keyFile + " is the private key. Only its public half is sent. Keep the"
+                                    + " file away from the servers, so that it survives their loss.");
+        }
+        return key.map(BackupKey::publicPem).orElse(null);
     }
 
     BackupKey privateKey() {

@@ -36,6 +36,11 @@ public final class PortableImport implements Closeable {
         rows.add(segment);
     }
 
+    /** Call it after {@link #finish}. */
+    public boolean isSet(StoreFlag flag) {
+        return flag.isSet(state::query);
+    }
+
     /** Returns the result as a metadata backup, which can be imported. See {@link PortableState#finish}. */
     public InputStream finish(ClusterSettings layout, List<StoreFlag> flags) throws IOException {
         rows.finish(layout, flags);

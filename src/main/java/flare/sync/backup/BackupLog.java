@@ -3,7 +3,7 @@ package flare.sync.backup;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the backup worker has done, which the metadata stores as JSON. It lets every machine report the state.
+ * The results of the backup worker, which the metadata stores as JSON. It lets every machine report the state.
  *
  * @param served the start number of the last request that has ended
  * @param requested the result of that request

@@ -69,7 +69,7 @@ final class BackupPass implements AutoCloseable {
     /** Sends the blobs that can be read, and then throws {@link FlareException} if any could not. */
     void sendBlobs(ReclaimHold hold) throws IOException {
         snapshot.forEachBlob(blob -> {
-            // Failures are expected without the hold. With it, so many mean an outage that would fail the rest too.
+            // Failures are expected without the hold. With it, this many mean an outage that would fail the rest too.
             if (!failures.isEmpty() && hold.isHeld() && failures.size() >= MAX_FAILURES) {
                 throw failures.element();
             }

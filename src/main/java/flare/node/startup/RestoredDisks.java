@@ -1,4 +1,4 @@
-package flare.node;
+package flare.node.startup;
 
 import flare.cli.backup.StoreRestorer;
 import flare.config.Settings;
@@ -7,7 +7,6 @@ import flare.metadata.StoreFlag;
 import flare.metadata.recovery.PortableImport;
 import flare.metadata.recovery.StoppedDisks;
 import flare.node.disks.EmptyDisks;
-import flare.node.startup.ClusterInitializer;
 import flare.object.ExportedKeys;
 import flare.sync.backup.MetadataFetch;
 import flare.sync.backup.files.Manifest;
@@ -27,14 +26,14 @@ import java.util.stream.Stream;
  * Writes the metadata and the encryption keys of a whole-store backup to empty disks. A marker file names the backup
  * until the restore is complete, so that the command can continue, but never runs on another store.
  */
-final class RestoredDisks {
+public final class RestoredDisks {
 
-    static final String MARKER = "meta.restoring-backup";
+    private static final String MARKER = "meta.restoring-backup";
 
     private final Settings settings;
     private final List<Path> directories;
 
-    RestoredDisks(Settings settings) {
+    public RestoredDisks(Settings settings) {
         this.settings = settings;
         this.directories = settings.node().disks().isEmpty()
                 ? List.of(settings.node().dataDir())
@@ -42,7 +41,7 @@ final class RestoredDisks {
     }
 
     /** Returns the backup to restore, without changing anything. Throws if the disks hold another store. */
-    Manifest select(StoreRestorer.Request request) throws IOException {
+    public Manifest select(StoreRestorer.Request request) throws IOException {
         Optional<Path> marker = directories.stream()
                 .map(disk -> disk.resolve(MARKER))
                 .filter(Files::exists)
@@ -89,7 +88,7 @@ final class RestoredDisks {
     }
 
     /** Does nothing if an earlier run has done it. */
-    void writeMetadata(StoreRestorer.Request request, Manifest backup, String peer) throws IOException {
+    public void writeMetadata(StoreRestorer.Request request, Manifest backup, String peer) throws IOException {
         for (Path directory : directories) {
             DurableFiles.createPrivateDirectory(directory);
         }
@@ -102,6 +101,12 @@ final class RestoredDisks {
                     MetadataFetch.run(request.repository(), request.key(), backup, disks.createWorkDirectory(first));
             try (PortableImport metadata = fetched.metadata();
                     InputStream imported = metadata.finish(ClusterInitializer.seed(settings), newStoreFlags())) {
+                // A later failure would leave a store that no longer accepts MinIO's variables.
+                if (metadata.isSet(StoreFlag.ROOT_CREDENTIALS) && !settings.s3().hasCredentials()) {
+                    throw new IOException(
+                            "the store had root credentials. Set FLARE_ROOT_ACCESS_KEY and"
+                                    + " FLARE_ROOT_SECRET_KEY, or MINIO_ROOT_USER and MINIO_ROOT_PASSWORD, to the old or to new ones");
+                }
                 writeKeys(fetched.fileKeys(), first);
                 DurableFiles.replace(first.resolve(MARKER), (backup.name() + "\n").getBytes(StandardCharsets.US_ASCII));
                 disks.restore(imported, peer, FsckRepair.NONE);
@@ -127,11 +132,11 @@ final class RestoredDisks {
     }
 
     /** Returns a path for temporary files. */
-    Path scratch() {
+    public Path scratch() {
         return directories.getFirst().resolve("meta.work");
     }
 
-    void finish() throws IOException {
+    public void finish() throws IOException {
         for (Path directory : directories) {
             Files.deleteIfExists(directory.resolve(MARKER));
         }
