@@ -169,6 +169,11 @@ final class ServerProcess implements AutoCloseable {
     }
 
     ServerProcess start() {
+        return start(List.of("server"));
+    }
+
+    /** Runs any subcommand with the settings, the variables and the arguments of the server. */
+    ServerProcess start(List<String> subcommand) {
         if (isAlive()) {
             throw new IllegalStateException(name + " is running");
         }
@@ -180,7 +185,7 @@ final class ServerProcess implements AutoCloseable {
         if (script.isEmpty()) {
             command.addAll(mainClassArguments());
         }
-        command.add("server");
+        command.addAll(subcommand);
         command.addAll(arguments);
         try {
             Files.createDirectories(directory);
