@@ -180,6 +180,16 @@ final class AdminServer {
         }
     }
 
+    /** Like {@link #serveDuring}, but also answers the other machines, which need this one's encryption key. */
+    void serveWithPeersDuring(Runnable step, ApiProcess api, Doctor doctor, PeerCalls peers) {
+        peerCalls = peers;
+        try {
+            serveDuring(step, api, doctor);
+        } finally {
+            peerCalls = null;
+        }
+    }
+
     private void serve(ApiProcess api, int objectPort, ClusterDoctor doctor, Optional<ClusterTrace> trace) {
         S3Address s3 = new S3Address(
                 objectPort,

@@ -221,18 +221,19 @@ final class ApiRole {
                         replication.createCheck(),
                         new AuditCheck(metrics.registry()),
                         adminPort.access()));
+        OtherProcesses others = new OtherProcesses(
+                admin.reader(),
+                new PeerCalls(secret.secret(), cluster::get, metadata.status().peer()));
         shutdown.runInterruptibly(() -> {
             newStore.awaitComplete(wait -> adminPort.serveDuring(wait, admin, doctor));
             protection.awaitRedundancy(repair);
             if (opened.initial().fetchesData()) {
-                adminPort.serveDuring(() -> storeBackups.awaitData(launch, admin.status()), admin, doctor);
+                adminPort.serveWithPeersDuring(
+                        () -> storeBackups.awaitData(launch, admin.status()), admin, doctor, others.calls());
             }
             return true;
         });
         declared.awaitWritable(admin.status(), refreshNodes);
-        OtherProcesses others = new OtherProcesses(
-                admin.reader(),
-                new PeerCalls(secret.secret(), cluster::get, metadata.status().peer()));
         ClusterTrace trace = new ClusterTrace(s3.endpoint().trace(), others, secret.secret());
         DirectoryBuckets.start(settings, services.buckets(), operator, shutdown);
         s3.serveMinioAdmin(admin, trace, declarations, heap);

@@ -23,8 +23,8 @@ import org.slf4j.LoggerFactory;
 final class StoreBackups {
 
     private static final Logger LOG = LoggerFactory.getLogger(StoreBackups.class);
-    private static final Duration POLL_PAUSE = Duration.ofMillis(200);
-    private static final int POLLS_PER_MESSAGE = 150;
+    private static final Duration POLL_PAUSE = Duration.ofMillis(250);
+    private static final int POLLS_PER_MESSAGE = 120;
     private static final String WAITING =
             "is waiting for 'flare backup restore' to fetch the object data. If that command"
                     + " has ended, stop the server on its machine, and run it again";
@@ -63,6 +63,10 @@ final class StoreBackups {
         }
         for (int polls = 0; isFetching(); polls++) {
             opened.setStep(WAITING);
+            if (!store.keys().known().missing().isEmpty()) {
+                // Only the restoring machine has the key, and it stops when the restore ends.
+                var _ = store.keys().state();
+            }
             if (polls % POLLS_PER_MESSAGE == 0) {
                 LOG.warn("Still starting: this process {}", WAITING);
             }

@@ -155,7 +155,7 @@ class BackupStormTest {
         }
         DurableFiles.deleteTree(site);
         for (BackupDestination destination : destinations) {
-            assertThat(destination.verify()).contains("Intact backups").doesNotContain("amaged");
+            assertThat(destination.verify()).contains("intact backups").doesNotContain("amaged");
         }
         return original;
     }
