@@ -109,7 +109,7 @@ public final class BackupCommand extends CommandGroup {
                         + (made.needsStaticKey() ? "\n" + BackupLines.STATIC_KEY : "")));
     }
 
-    /** It sets no time limit, because the server ends a backup that has stalled. */
+    /** Waits without a time limit, because the server ends a backup that has stalled. */
     private static BackupStatus await(AdminConnection server, BackupStatus started) {
         ProgressPoller poller = new ProgressPoller(server);
         BackupStatus status = started;

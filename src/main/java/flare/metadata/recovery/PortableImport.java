@@ -36,7 +36,7 @@ public final class PortableImport implements Closeable {
         rows.add(segment);
     }
 
-    /** Call it after {@link #finish}. */
+    /** Reads a flag of the backup. All rows are readable only after {@link #finish}. */
     public boolean isSet(StoreFlag flag) {
         return flag.isSet(state::query);
     }

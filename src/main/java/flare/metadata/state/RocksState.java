@@ -188,7 +188,7 @@ public final class RocksState implements ReplicatedState {
         change(position, lastStampMillis, change);
     }
 
-    /** Also sets the log time. */
+    /** Like {@link #change(Position, Consumer)}, but also sets the log time. */
     public void change(Position position, long stampMillis, Consumer<ApplyContext> change) throws IOException {
         try (EntryBatch batch = new EntryBatch(store)) {
             change.accept(new ApplyContext(batch, position, LogTime.of(stampMillis), stampMillis));

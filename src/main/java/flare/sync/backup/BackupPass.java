@@ -70,7 +70,7 @@ final class BackupPass implements AutoCloseable {
     void sendBlobs(ReclaimHold hold) throws IOException {
         snapshot.forEachBlob(blob -> {
             // Failures are expected without the hold. With it, this many mean an outage that would fail the rest too.
-            if (!failures.isEmpty() && hold.isHeld() && failures.size() >= MAX_FAILURES) {
+            if (failures.size() >= MAX_FAILURES && hold.isHeld()) {
                 throw failures.element();
             }
             if (!catalog.use(new Item(Item.Id.of(blob.origin()), blob.size()))) {
@@ -149,6 +149,7 @@ final class BackupPass implements AutoCloseable {
             try {
                 List<Item> items = content.writeTo(writer);
                 long bytes = writer.finish();
+                // The catalog owns the files from here on, so a later failure must not discard them.
                 writer.begin(bundle);
                 if (bytes > 0) {
                     catalog.add(bundle, kind, bytes, items);

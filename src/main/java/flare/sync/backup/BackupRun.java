@@ -34,7 +34,7 @@ final class BackupRun {
 
     private static final Logger LOG = LoggerFactory.getLogger(BackupRun.class);
 
-    /** The pauses between them double, and outlast an election or the start of the data nodes. */
+    /** The pause doubles after each failure, so the retries outlast an election or the start of the data nodes. */
     private static final int MAX_FAILED_PASSES = 6;
 
     private static final Duration FIRST_PAUSE = Duration.ofMillis(500);

@@ -41,7 +41,7 @@ public final class BlobFetch {
     private static final Logger LOG = LoggerFactory.getLogger(BlobFetch.class);
     private static final int PAGE_SIZE = 1000;
 
-    /** The pauses between them double, and outlast an election or the start of the data nodes. */
+    /** The pause doubles after each failure, so the retries outlast an election or the start of the data nodes. */
     private static final int MAX_FAILED_ROUNDS = 7;
 
     private static final Duration FIRST_PAUSE = Duration.ofMillis(500);

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /** Runs a few tasks at a time. The first failure is thrown to the thread that submits them, and later tasks do not start. */
 final class Transfers implements AutoCloseable {
 
-    /** Each transfer may hold a file and its reads ahead in memory, and together they take at most a fifth of the heap. */
+    /** Each transfer may hold a file and its reads ahead in memory, so a small heap allows fewer. */
     static final int PARALLEL = Math.clamp(Runtime.getRuntime().maxMemory() / (8L * BundleWriter.MEMORY_BYTES), 1, 4);
 
     interface Task {
