@@ -83,7 +83,7 @@ class UpgradeRecordTest {
     private ClusterInitializer.Result initialState() {
         ClusterState state = await(metadata.read(new Query.GetCluster())).orElseThrow();
         boolean upgradedByRestore = await(StoreFlag.RESTORED_UPGRADE.read(metadata::read));
-        return new ClusterInitializer.Result(state, false, false, false, false, false, upgradedByRestore);
+        return new ClusterInitializer.Result(state, false, false, false, false, false, false, upgradedByRestore);
     }
 
     private long storedMillis() {
