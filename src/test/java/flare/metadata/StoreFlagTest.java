@@ -20,6 +20,8 @@ class StoreFlagTest {
                         "restored-store",
                         "restored-upgrade",
                         "root-credentials",
-                        "root-credentials-removed");
+                        "root-credentials-removed",
+                        "fetching-data",
+                        "rehearsal");
     }
 }
