@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import flare.auth.sigv4.Signer;
+import flare.testing.Seed;
 import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.time.Duration;
@@ -12,8 +13,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Random;
 import java.util.TreeMap;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 
@@ -42,6 +43,7 @@ final class SignedStore {
      */
     record Version(String listed, Map<String, List<String>> headers, String name, int length, int hash) {}
 
+    private final Random random = new Random(Seed.VALUE);
     private final List<GoldenServer> machines;
 
     SignedStore(List<ServerProcess> servers) {
@@ -64,8 +66,8 @@ final class SignedStore {
         if (target.contains(CUSTOMER_KEY)) {
             all.putAll(CUSTOMER_HEADERS);
         }
-        HttpResponse<String> response = machines.get(ThreadLocalRandom.current().nextInt(machines.size()))
-                .answer(Optional.of(signer), method, target, body, all);
+        HttpResponse<String> response =
+                machines.get(random.nextInt(machines.size())).answer(Optional.of(signer), method, target, body, all);
         if (response.statusCode() >= 500) {
             throw new IOException(method + " " + target + ": " + response.body());
         }
