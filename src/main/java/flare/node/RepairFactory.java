@@ -67,7 +67,7 @@ final class RepairFactory {
         return this;
     }
 
-    /** Holds the workers back while the restore of a whole store keeps the flag set. */
+    /** Wraps each term's worker so that it idles until the flag, which a restore sets, is cleared. */
     LongFunction<Worker> deferred(StoreFlag flag, LongFunction<Worker> forTerm) {
         BlockingMetadata metadata =
                 new BlockingMetadata(opened.metadata(), settings.repair().callTimeout());

@@ -5,7 +5,7 @@ import flare.sync.copy.Step;
 import java.time.Duration;
 import java.util.Optional;
 
-/** Holds a worker back while a flag is set that only a restore sets. Once the flag is clear, it is not read again. */
+/** Idles a worker until a flag is cleared. Only a restore sets the flag, so a cleared flag is not read again. */
 public final class DeferredWorker implements Worker {
 
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);

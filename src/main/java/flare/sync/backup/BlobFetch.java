@@ -46,7 +46,7 @@ public final class BlobFetch {
 
     private static final Duration FIRST_PAUSE = Duration.ofMillis(500);
 
-    /** Selects the blobs of the slices, and their latest successors, that cannot be read. */
+    /** Finds the unreadable blobs among those that the slices refer to and their latest successors. */
     public interface Finder {
         Set<BlobId> findUnreadable(List<Query.ScannedSlice> slices);
     }

@@ -77,7 +77,7 @@ record DirectoryDestination(Path root) implements Destination {
         }
     }
 
-    /** A bad sector or a checksum failure counts as damage of one file, as long as the file system still works. */
+    /** Returns an error that marks one file as damaged. Throws if the whole directory is unreadable. */
     private IOException describeReadError(String name, IOException cause) throws IOException {
         DurableFiles.children(root);
         return new BackupException(name + " cannot be read: " + IoReason.of(cause));

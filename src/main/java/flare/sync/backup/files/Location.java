@@ -16,7 +16,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The address of a destination, and the means to reach it. It never prints the secret key.
+ * The address and credentials of a backup destination. The string form omits the secret key.
  *
  * @param address an absolute path, or a URL such as {@code https://s3.example.com/bucket/prefix}
  * @param caFile the path of a file with the certificates that an S3 store's certificate must lead to
