@@ -95,7 +95,6 @@ class StoreBackupTest extends BackupFixture {
     }
 
     @Test
-    @Tag("full")
     void aRunFailsIfAnObjectIsUnreadable() throws IOException {
         put("lost", LARGE);
         Files.delete(chunkFiles(LARGE).getFirst());
