@@ -207,6 +207,14 @@
       <version>${nimbus.version}</version>
     </dependency>
 
+    <dependency>
+      <!-- The LDAP client. A program that embeds Flare needs it only if it sets flare.ldap. -->
+      <groupId>com.unboundid</groupId>
+      <artifactId>unboundid-ldapsdk</artifactId>
+      <version>7.0.6</version>
+      <optional>true</optional>
+    </dependency>
+
     <!-- Creates the certificates of flare.nodes-tls.auto, for which the JDK has no API. It comes late, so that
          a server without that setting finds its classes before it reaches these large jars. -->
     <dependency>
