@@ -4,7 +4,7 @@
 
 /**
  * @typedef {object} Me the current user, and the features of this server
- * @property {"open" | "key" | "oidc"} login
+ * @property {"open" | "key" | "oidc" | "ldap"} login
  * @property {string} name
  * @property {string} accessKey the user's id after a login through a provider, which has no key
  * @property {boolean} administrator
@@ -199,6 +199,16 @@ export async function whoAmI() {
 /** @param {string} accessKey @param {string} secretKey */
 export async function login(accessKey, secretKey) {
   await send('login', { method: 'POST', json: { accessKey, secretKey } });
+}
+
+/** @param {string} username @param {string} password */
+export async function loginWithDirectory(username, password) {
+  await send('login/ldap', { method: 'POST', json: { username, password } });
+}
+
+/** @returns {Promise<boolean>} */
+export async function hasDirectory() {
+  return (await (await send('login/ldap')).json()).enabled;
 }
 
 export async function logout() {

@@ -28,9 +28,11 @@ import { admin, adminList } from './api.js';
  * @property {string[]} groups
  * @property {TrustRule[]} trust
  * @property {string | null} provider the identity provider through which the user logs in
+ * @property {string} [ldapDn]
+ * @property {string} [suspension] the reason why the directory's account gives no access
  */
 
-/** A group. In a list, it has no members. @typedef {{ name: string, policies: string[], members: string[] }} Group */
+/** A group. In a list, it has no members. @typedef {{ name: string, policies: string[], members: string[], ldapDn?: string }} Group */
 
 /**
  * @typedef {object} NamedPolicy in a list, it has no document, users or groups

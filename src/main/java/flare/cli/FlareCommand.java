@@ -11,6 +11,7 @@ import flare.cli.target.TargetCommand;
 import flare.cli.usage.CommandList;
 import flare.cli.usage.UsageErrors;
 import flare.cli.user.GroupCommand;
+import flare.cli.user.LdapCommand;
 import flare.cli.user.PolicyCommand;
 import flare.cli.user.UserCommand;
 import flare.telemetry.BuildInfo;
@@ -162,6 +163,7 @@ public final class FlareCommand implements Runnable {
                 SpaceCommand.class,
                 UserCommand.class,
                 GroupCommand.class,
+                LdapCommand.class,
                 PolicyCommand.class,
                 TargetCommand.class,
                 ApplyCommand.class,

@@ -3,6 +3,7 @@ package flare.config;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigFactory;
+import flare.config.ldap.LdapSettings;
 import flare.config.oidc.OidcSettings;
 import flare.config.value.Inlined;
 import java.net.URI;
@@ -39,6 +40,7 @@ public record Settings(
         WarmUpSettings warmUp,
         BackupSettings backup,
         OidcSettings oidc,
+        LdapSettings ldap,
         Config config) {
 
     static final String ROOT = "flare";
@@ -77,6 +79,11 @@ public record Settings(
             throw new InvalidSettingException(
                     "Automatic encryption is on, but FLARE_STATIC_KEY or FLARE_STATIC_KEY_FILE is empty. Set the key,"
                             + " or remove the variable to let Flare create a key file.");
+        }
+        if (ldap.isOn() && node.isApi() && !s3.hasCredentials()) {
+            throw new InvalidSettingException(
+                    "flare.ldap.url is set, but a server without root credentials allows every"
+                            + " request. Set FLARE_ROOT_ACCESS_KEY and FLARE_ROOT_SECRET_KEY.");
         }
         Exposure.check(node, s3, raft);
         admin.bind().ifPresent(bind -> Exposure.checkAdminBind(bind, node, raft));

@@ -85,4 +85,19 @@ public sealed interface IdentityCommand extends Command.Identity {
      * @param secret the session secret for a new user
      */
     record LogInExternal(ExternalLogin login, SessionSecret secret) implements IdentityCommand {}
+
+    /**
+     * Sets or removes a group's {@link flare.model.user.GroupInfo#ldapDn}. Setting it creates the group if necessary. The
+     * members do not change. Fails with LIMIT_EXCEEDED or NO_SUCH_GROUP.
+     */
+    record LinkGroup(GroupName name, Optional<String> ldapDn) implements IdentityCommand {}
+
+    /**
+     * Works like {@link LogInExternal} for a person from an LDAP directory. If the account becomes suspended, the secret
+     * replaces the user's session secret, which ends all sessions.
+     *
+     * @param revision the revision that the user must have, or 0 if it must not exist. Otherwise, the command fails with
+     *     PRECONDITION_FAILED.
+     */
+    record StoreDirectoryUser(LogInExternal login, long revision) implements IdentityCommand {}
 }

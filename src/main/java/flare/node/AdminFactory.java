@@ -16,6 +16,7 @@ import flare.admin.json.NodeHealth;
 import flare.admin.replication.ReplicationAdministration;
 import flare.admin.userimport.UserImporter;
 import flare.auth.iam.UserService;
+import flare.auth.ldap.LdapDirectory;
 import flare.background.repair.Repair;
 import flare.config.Settings;
 import flare.metadata.Metadata;
@@ -24,6 +25,7 @@ import flare.object.service.ObjectLocator;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -40,6 +42,7 @@ final class AdminFactory {
             Repair repair,
             NewStore newStore,
             UserService users,
+            Optional<LdapDirectory> directory,
             BucketDocuments buckets,
             Declarations declarations,
             KeyAdministration keys,
@@ -97,7 +100,8 @@ final class AdminFactory {
                 new SettingsAdministration(reader, nodes, parts.nodes()::awaitSettings),
                 work,
                 new Locations(parts.locator()::page, parts.health()),
-                IdentityAdministration.of(parts.users(), opened.metadata(), settings, InstantSource.system()),
+                IdentityAdministration.of(
+                        parts.users(), parts.directory(), opened.metadata(), settings, InstantSource.system()),
                 parts.buckets(),
                 parts.declarations(),
                 new UserImporter(

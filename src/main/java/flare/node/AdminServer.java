@@ -223,6 +223,7 @@ final class AdminServer {
                             api.admin().identity().ownKeys(),
                             api.logins(),
                             api.providerLogins(),
+                            api.admin().identity().ldap().directory(),
                             api.sessions(),
                             cluster,
                             api.objectPort()));

@@ -15,10 +15,12 @@ import flare.auth.iam.Logins;
 import flare.auth.iam.RootAccount;
 import flare.auth.iam.SessionIssuer;
 import flare.auth.iam.UserService;
+import flare.auth.ldap.LdapDirectory;
 import flare.auth.oidc.BrowserLogins;
 import flare.auth.oidc.Providers;
 import flare.background.repair.Repair;
 import flare.config.Settings;
+import flare.config.ldap.LdapSettings;
 import flare.data.wire.ConnectedDataNodes;
 import flare.data.wire.DataNodeClients;
 import flare.http.tls.ServedCertificate;
@@ -140,7 +142,12 @@ final class ApiRole {
         ProtectionFactory protection = new ProtectionFactory(settings, opened, nodes);
         protection.addWorker(repairFactory, initialDisks);
         StoreBackups storeBackups = new StoreBackups(settings, opened, nodes, objects);
+        Optional<LdapDirectory> directory = Optional.of(settings.ldap())
+                .filter(LdapSettings::isOn)
+                .map(ldap -> new LdapDirectory(ldap, users, Clock.systemUTC()));
+        settings.ldap().exposure().ifPresent(LOG::warn);
         Repair repair = repairFactory
+                .withDirectorySync(directory, users)
                 .withLeaderWorker(repairFactory.deferred(StoreFlag.REHEARSAL, replication::createWorker))
                 .withLeaderWorker(storeBackups::createWorker)
                 .start(local, clients, nodes, objects.rewriter(), audit);
@@ -159,7 +166,8 @@ final class ApiRole {
                 ReclaimableSpace.of(metadata, nodes.map()::trashBytes, nodes.map()::hasNearlyFullNode),
                 new ChangeReaders(metadata, settings, heap, environment.materializer()),
                 users,
-                providers);
+                providers,
+                directory);
         S3Server s3 = new S3Server(
                 system,
                 settings,
@@ -190,6 +198,7 @@ final class ApiRole {
                         repair,
                         newStore,
                         users,
+                        directory,
                         new S3Documents(operator),
                         declarations,
                         new KeyAdministration(objects.keys(), secret.secret()),
@@ -217,6 +226,7 @@ final class ApiRole {
                         nodes.connected(),
                         objects.keys(),
                         providers,
+                        directory,
                         users,
                         replication.createCheck(),
                         new AuditCheck(metrics.registry()),

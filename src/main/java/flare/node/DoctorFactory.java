@@ -13,6 +13,7 @@ import flare.admin.doctor.Doctor;
 import flare.admin.doctor.EncryptionKeyCheck;
 import flare.admin.doctor.HistoryCheck;
 import flare.admin.doctor.InodeCheck;
+import flare.admin.doctor.LdapCheck;
 import flare.admin.doctor.ListedDisksCheck;
 import flare.admin.doctor.MinioPoliciesCheck;
 import flare.admin.doctor.NodeCertificateCheck;
@@ -30,6 +31,7 @@ import flare.admin.doctor.SecretCopiesCheck;
 import flare.admin.doctor.WeightsCheck;
 import flare.admin.http.AdminAccess;
 import flare.auth.iam.UserService;
+import flare.auth.ldap.LdapDirectory;
 import flare.auth.oidc.Providers;
 import flare.config.MinioBehavior;
 import flare.config.Settings;
@@ -85,6 +87,7 @@ final class DoctorFactory {
             DataNodes dataNodes,
             EncryptionKeys keys,
             Providers providers,
+            Optional<LdapDirectory> directory,
             UserService users,
             Check replication,
             Check audit,
@@ -172,6 +175,7 @@ final class DoctorFactory {
         checks.add(CodingCheck.create(services.metadata(), services.nodeMap()::nodes));
         checks.add(EncryptionKeyCheck.create(services.keys()));
         services.providers().all().forEach(provider -> checks.add(ProviderCheck.create(provider)));
+        services.directory().map(LdapCheck::create).ifPresent(checks::add);
         if (!settings.oidc().providers().isEmpty()) {
             checks.add(new ProviderMappingCheck(settings.oidc(), services.users()));
             checks.add(new RemovedUsersCheck(

@@ -1,8 +1,12 @@
 package flare.node;
 
+import flare.auth.iam.UserService;
+import flare.auth.ldap.DirectoryUsers;
+import flare.auth.ldap.LdapDirectory;
 import flare.background.history.HistoryJobWorker;
 import flare.background.history.HistoryTrimWorker;
 import flare.background.housekeeping.ChangeLogMetrics;
+import flare.background.housekeeping.DirectorySync;
 import flare.background.housekeeping.TrimWorker;
 import flare.background.repair.ListingGuard;
 import flare.background.repair.ReadabilityCheck;
@@ -31,6 +35,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.LongFunction;
 import java.util.stream.Stream;
@@ -65,6 +70,13 @@ final class RepairFactory {
     RepairFactory withLeaderWorker(LongFunction<Worker> forTerm) {
         otherWorkers.add(forTerm);
         return this;
+    }
+
+    RepairFactory withDirectorySync(Optional<LdapDirectory> directory, UserService users) {
+        BlockingMetadata metadata =
+                new BlockingMetadata(opened.metadata(), settings.repair().callTimeout());
+        return withLeaderWorker(
+                term -> new DirectorySync(directory, new DirectoryUsers(users), metadata, System::nanoTime));
     }
 
     /** Wraps each term's worker so that it idles until the flag, which a restore sets, is cleared. */

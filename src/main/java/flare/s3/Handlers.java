@@ -48,6 +48,7 @@ import flare.s3.route.ObjectRoute;
 import flare.s3.route.Operation;
 import flare.s3.route.ServerNames;
 import flare.s3.route.ServiceRoute;
+import flare.s3.sts.LdapIdentityAction;
 import flare.s3.sts.StsAction;
 import flare.s3.sts.StsEndpoint;
 import flare.s3.sts.WebIdentityAction;
@@ -156,7 +157,13 @@ final class Handlers {
         StsAction webIdentity =
                 WebIdentityAction.create(new WebIdentities(services.providers(), services.users()), sessions);
         this.sts = new StsEndpoint(
-                access.accounts(), sessions, List.of(webIdentity), settings.s3(), minio, clock, materializer);
+                access.accounts(),
+                sessions,
+                List.of(webIdentity, LdapIdentityAction.create(services.directory(), sessions)),
+                settings.s3(),
+                minio,
+                clock,
+                materializer);
     }
 
     /** Returns true if memory for uploads is scarce, in which case slow uploads time out sooner. */

@@ -41,7 +41,7 @@ public final class AccessLog implements Consumer<FinishedRequest> {
             renameObject replication requestPayment restore retention select session tagging torrent uploads versioning
             versions website
             X-Amz-Credential X-Amz-Security-Token X-Amz-Signature AWSAccessKeyId Signature
-            accessKey RoleArn Token WebIdentityToken
+            accessKey LDAPPassword LDAPUsername RoleArn Token WebIdentityToken
             """);
 
     private static final Pattern WRONG_SEPARATOR = Pattern.compile("([?;]).*", Pattern.DOTALL);

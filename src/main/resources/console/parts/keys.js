@@ -25,7 +25,7 @@ class Keys extends Part {
   /** The path of the keys, relative to the page. */
   path = '';
   mayDisable = false;
-  /** True for a user from an identity provider. */
+  /** True for a user from OpenID Connect. */
   mustExpire = false;
   /** The key with which the current user has logged in. */
   inUse = '';

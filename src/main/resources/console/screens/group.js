@@ -1,4 +1,5 @@
-import { html } from 'lit';
+import { html, nothing } from 'lit';
+import { note } from '../parts/blocks.js';
 import { Detail } from '../parts/detail.js';
 import { icon } from '../parts/icon.js';
 import { addButton, attachedRow, attachPolicy, ChooseDialog, listCard, nameLink, row, rowButton } from '../parts/identity.js';
@@ -18,7 +19,8 @@ class GroupScreen extends Detail {
 
   /** @param {Group} group */
   content(group) {
-    return html`${this.policies(group)} ${this.members(group)}`;
+    return html`${group.ldapDn ? note(`This group is linked to ${group.ldapDn} in the LDAP directory. People become members at their first login.`) : nothing}
+      ${this.policies(group)} ${this.members(group)}`;
   }
 
   /** @param {Group} group */

@@ -16,7 +16,7 @@ class OwnKeys extends Part {
         <p class="muted">Create a separate key for each application, so that you can revoke its access individually.</p>
         ${
           value
-            ? html`<flare-key-list .keys=${value} path="keys" .mustExpire=${me().login !== 'key'} .inUse=${me().accessKey}></flare-key-list>`
+            ? html`<flare-key-list .keys=${value} path="keys" .mustExpire=${me().login === 'oidc'} .inUse=${me().accessKey}></flare-key-list>`
             : failure
               ? nothing
               : html`<div class="card pad">${waiting(3)}</div>`

@@ -88,8 +88,9 @@ class UserScreen extends Detail {
   /** @param {User} user */
   content(user) {
     return html`${user.enabled ? nothing : note('This user is disabled. None of the access keys work.', 'bad')}
-      ${user.provider ? note(`This user logs in through ${user.provider}. Each login updates the groups and policies that come from there.`) : nothing}
-      <flare-key-list .keys=${user.keys} .path="admin/${this.path('keys')}" .mayDisable=${true} .mustExpire=${user.provider !== null}
+      ${user.suspension ? note(`All keys and sessions are suspended, because ${user.suspension}.`, 'warn') : nothing}
+      ${user.provider ? note(describeOrigin(user)) : nothing}
+      <flare-key-list .keys=${user.keys} .path="admin/${this.path('keys')}" .mayDisable=${true} .mustExpire=${user.provider !== null && !user.ldapDn}
         .inUse=${me().accessKey}></flare-key-list>
       ${this.permissions(user)} ${this.groups(user)} ${trustCard(user, this.path('trust'), () => this.load())}
       <flare-access-check .user=${user}></flare-access-check>
@@ -160,3 +161,10 @@ class UserScreen extends Detail {
   }
 }
 customElements.define('flare-user', UserScreen);
+
+/** @param {User} user */
+function describeOrigin(user) {
+  return user.ldapDn
+    ? `This user is ${user.ldapDn} in the LDAP directory, which decides the membership of linked groups.`
+    : `This user logs in through ${user.provider}. Each login updates the groups and policies that come from there.`;
+}

@@ -22,6 +22,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Clock;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -77,7 +78,8 @@ public final class TestPort implements AutoCloseable {
                                 () -> CompletableFuture.completedStage(deletedBytes.get()), System::nanoTime),
                         new ChangeReaders(new InMemoryMetadata(), settings, MemoryBudget.unbounded(), materializer),
                         users,
-                        new Providers(settings.oidc(), Clock.systemUTC(), Runnable::run)),
+                        new Providers(settings.oidc(), Clock.systemUTC(), Runnable::run),
+                        Optional.empty()),
                 settings,
                 access,
                 telemetry,

@@ -7,6 +7,7 @@ import flare.admin.json.ErrorBody;
 import flare.auth.iam.Login;
 import flare.auth.iam.Logins;
 import flare.auth.iam.SessionIssuer;
+import flare.auth.ldap.LdapDirectory;
 import flare.auth.oidc.BrowserLogins;
 import flare.config.Settings;
 import flare.http.AuditAttribute;
@@ -81,6 +82,7 @@ public final class Console {
             OwnKeys ownKeys,
             Optional<Logins> logins,
             BrowserLogins providers,
+            Optional<LdapDirectory> directory,
             SessionIssuer sessions,
             Supplier<UUID> cluster,
             int boundPort) {}
@@ -93,6 +95,7 @@ public final class Console {
     private final ConsoleAuth auth;
     private final LoginRoute logins;
     private final ProviderLoginRoute providerLogins;
+    private final LdapLoginRoute ldapLogins;
     private final ShareRoute shares;
     private final Transfers transfers = new Transfers();
 
@@ -106,6 +109,7 @@ public final class Console {
         this.auth = new ConsoleAuth(server.logins(), cookie, InstantSource.system());
         this.logins = new LoginRoute(server.logins(), cookie, InstantSource.system());
         this.providerLogins = new ProviderLoginRoute(server.logins(), server.providers(), cookie);
+        this.ldapLogins = new LdapLoginRoute(server.logins(), server.directory(), cookie);
         this.shares = new ShareRoute(settings, server.sessions(), server.boundPort(), InstantSource.system());
     }
 
@@ -193,6 +197,8 @@ public final class Console {
                 Optional.of(request -> body(request).thenCompose(body -> providerLogins.listOrBegin(request, body)));
             case "login/oidc/finish" ->
                 Optional.of(request -> body(request).thenCompose(body -> providerLogins.finish(request, body)));
+            case "login/ldap" ->
+                Optional.of(request -> body(request).thenCompose(body -> ldapLogins.handle(request, body)));
             case "me" ->
                 Optional.of(request -> withLogin(request, login -> {
                     discardBody(request.http());
@@ -266,7 +272,11 @@ public final class Console {
         return ConsoleResponses.json(
                 200,
                 new Me(
-                        auth.isOpen() ? "open" : login.isExternal() ? "oidc" : "key",
+                        auth.isOpen()
+                                ? "open"
+                                : !login.isExternal()
+                                        ? "key"
+                                        : login.user().orElseThrow().isFromDirectory() ? "ldap" : "oidc",
                         login.user()
                                 .map(user -> user.name().value())
                                 .orElse(settings.s3().rootDisplayName()),

@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The response of {@code /console/me}, which describes the current user and the server.
  *
- * @param login {@code open} on a server without credentials, {@code oidc} after a login through a provider, otherwise
+ * @param login {@code open} on a server without credentials, {@code oidc} or {@code ldap} after such a login, otherwise
  *     {@code key}
  * @param accessKey the value for the header X-Flare-Console, which is the user's id after a login through a provider
  * @param viewOnly true if the login is limited to the admin calls in {@link ViewCalls}

@@ -195,8 +195,8 @@ final class UserPlanner {
                     + "key remove " + holder + " " + accessKey + "'");
         }
         if (existing(name).flatMap(UserInfo::origin).isPresent()) {
-            return Optional.of("The user logs in through an identity provider, so its keys have a maximum lifetime and"
-                    + " cannot be declared. Use 'flare user key add', or declare another user");
+            return Optional.of("The user logs in through an identity provider, so its keys cannot be"
+                    + " declared. Use 'flare user key add', or declare another user");
         }
         if (count > UserInfo.MAX_KEYS) {
             return Optional.of("The user would have more than " + UserInfo.MAX_KEYS + " keys. Remove one first");

@@ -3,6 +3,7 @@ package flare.admin.doctor;
 import flare.config.MinioBehavior;
 import flare.config.S3Settings;
 import flare.config.Settings;
+import flare.config.ldap.LdapSettings;
 import flare.config.oidc.ProviderSettings;
 import flare.http.token.ClusterSecret;
 import java.util.ArrayList;
@@ -76,6 +77,13 @@ public final class SharedSettings {
         values.put("flare.lifecycle.day", settings.lifecycle().day());
         values.put("flare.repair.upload-max-age", settings.repair().uploadMaxAge());
         values.put("flare.declare.buckets", settings.declare().buckets());
+        LdapSettings ldap = settings.ldap();
+        // Each machine may use its nearest server.
+        values.put("flare.ldap.url", ldap.isOn());
+        values.put("flare.ldap.user-base", ldap.userBase().orElse(""));
+        values.put("flare.ldap.user-filter", ldap.userFilter());
+        values.put("flare.ldap.group-base", ldap.groupBase().orElse(""));
+        values.put("flare.ldap.group-filter", ldap.groupFilter().orElse(""));
         values.put("flare.oidc", sorted(settings.oidc().providers().keySet()));
         settings.oidc().providers().forEach((name, provider) -> addProvider("flare.oidc." + name, provider));
     }

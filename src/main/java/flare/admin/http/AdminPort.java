@@ -147,7 +147,7 @@ public final class AdminPort {
                 new ObjectRoutes(api.locations(), api.uploads()),
                 new UserRoutes(api.identity(), api.reader()),
                 new PolicyRoutes(api.identity().policies(), api.reader()),
-                new GroupRoutes(api.identity().groups(), api.reader()),
+                new GroupRoutes(api.identity().groups(), api.identity().ldap(), api.reader()),
                 new TargetRoutes(
                         new TargetAdministration(api.reader(), api.replication()), blocking(system), api.reader()),
                 new ApplyRoutes(api.declarations(), api.userImports(), slow),

@@ -65,8 +65,8 @@ public final class AccessExplainer {
 
         /** Returns the reason why authentication would fail. */
         Optional<String> rejection(Instant now) {
-            if (!principal.info().enabled()) {
-                return Optional.of("user " + principal.info().name() + " is disabled");
+            if (!principal.info().isActive()) {
+                return principal.info().disabledReason().map(reason -> reason.replaceFirst("User", "user"));
             }
             return key.filter(used -> !used.enabled() || used.isExpiredAt(now))
                     .map(used -> "access key " + used.accessKey()

@@ -11,6 +11,7 @@ import flare.model.user.GroupInfo;
 import flare.model.user.GroupName;
 import flare.model.user.PolicyName;
 import flare.model.user.UserName;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -61,7 +62,17 @@ public final class GroupAdministration {
 
     private CompletionStage<GroupStatus> changeMember(GroupName name, UserName member, Change<GroupName> change) {
         return users.user(member)
-                .thenCompose(user -> policies.changeUser(user.id(), Change.none(), change))
+                .thenCompose(user -> {
+                    if (user.isFromDirectory()
+                            && !Collections.disjoint(user.providerGrants().groups(), change.remove())) {
+                        throw new FlareException(
+                                Fault.INVALID_REQUEST,
+                                "User " + member
+                                        + " is a member through the directory, which would restore the membership."
+                                        + " Change it there, or run 'flare user disable " + member + "'");
+                    }
+                    return policies.changeUser(user.id(), Change.none(), change);
+                })
                 .thenCompose(done -> show(name));
     }
 
@@ -87,6 +98,7 @@ public final class GroupAdministration {
                 group.name().value(),
                 group.created().toString(),
                 group.policies().stream().map(PolicyName::value).toList(),
-                members);
+                members,
+                group.ldapDn().orElse(null));
     }
 }

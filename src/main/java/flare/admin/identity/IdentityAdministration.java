@@ -1,9 +1,11 @@
 package flare.admin.identity;
 
 import flare.auth.iam.UserService;
+import flare.auth.ldap.LdapDirectory;
 import flare.config.Settings;
 import flare.metadata.Metadata;
 import java.time.InstantSource;
+import java.util.Optional;
 
 /** The services for users, keys, policies and groups, which all admin interfaces share. */
 public record IdentityAdministration(
@@ -12,10 +14,15 @@ public record IdentityAdministration(
         OwnKeys ownKeys,
         PolicyAdministration policies,
         GroupAdministration groups,
+        LdapAdministration ldap,
         AccessExplainer explainer) {
 
     public static IdentityAdministration of(
-            UserService service, Metadata metadata, Settings settings, InstantSource clock) {
+            UserService service,
+            Optional<LdapDirectory> directory,
+            Metadata metadata,
+            Settings settings,
+            InstantSource clock) {
         KeyRules rules =
                 new KeyRules(settings.s3().rootAccessKey(), settings.admin().providerKeyLifetime());
         UserAdministration users = new UserAdministration(service, rules, settings, clock);
@@ -26,6 +33,7 @@ public record IdentityAdministration(
                 new OwnKeys(keys, clock),
                 new PolicyAdministration(service.policies()),
                 new GroupAdministration(service.policies(), users),
+                new LdapAdministration(directory, service.policies()),
                 new AccessExplainer(service, users, metadata, settings.s3(), clock));
     }
 }

@@ -50,13 +50,13 @@ final class KeyRules {
     }
 
     /**
-     * Returns the expiry of a new key. The key of a user from an identity provider always expires, because Flare does
+     * Returns the expiry of a new key. The key of a user from OpenID Connect always expires, because Flare does
      * not learn when that person loses the account at the provider.
      */
     Optional<Instant> expiry(UserInfo user, @Nullable String requested, Instant now) {
         Optional<Instant> expiry =
                 Optional.ofNullable(requested).map(text -> validated(() -> KeyExpiry.parse(text, now)));
-        if (user.origin().isEmpty()) {
+        if (user.origin().isEmpty() || user.isFromDirectory()) {
             return expiry;
         }
         Instant latest = now.plus(providerKeyLifetime).truncatedTo(ChronoUnit.SECONDS);

@@ -153,7 +153,7 @@ public final class Logins {
 
     private CompletionStage<Optional<Login>> findExternal(CanonicalId id, Instant createdAt, Instant expiresAt) {
         return users.apply(id)
-                .thenApply(found -> found.filter(user -> user.info().enabled()
+                .thenApply(found -> found.filter(user -> user.info().isActive()
                                 && user.info().origin().isPresent()
                                 && user.info().sessionSecret().isPresent())
                         .map(user -> new Login(user, null, createdAt, expiresAt)));

@@ -79,6 +79,11 @@ public final class PolicyService {
         return submit(new IdentityCommand.ChangeGroup(name, policies, false));
     }
 
+    /** Sets or removes a group's DN, and leaves its members unchanged. Setting the DN creates the group if necessary. */
+    public CompletionStage<Void> linkGroup(GroupName name, Optional<String> ldapDn) {
+        return submit(new IdentityCommand.LinkGroup(name, ldapDn));
+    }
+
     /** MinIO denies every request of a disabled group's members, so disabling attaches a policy that does the same. */
     public CompletionStage<Void> enableGroup(GroupName name, boolean enabled) {
         List<PolicyName> mark = List.of(PolicyName.GROUP_DISABLED);

@@ -1,6 +1,7 @@
 package flare.auth.iam;
 
 import flare.model.BucketInfo.Document;
+import flare.model.user.DirectoryAccount;
 import flare.model.user.SharedPolicy;
 import flare.model.user.UserInfo;
 import java.time.Instant;
@@ -8,6 +9,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 
 /** The authenticated identity behind a request. */
 public sealed interface Principal {
@@ -31,7 +33,10 @@ public sealed interface Principal {
             "aws:ViaAWSService",
             "jwt:sub",
             "jwt:preferred_username",
-            "jwt:email");
+            "jwt:email",
+            "ldap:username",
+            "ldap:user",
+            "ldap:groups");
 
     /** Returns the owner id to store on buckets and objects that this principal creates. Empty means root. */
     Optional<String> owner();
@@ -52,23 +57,30 @@ public sealed interface Principal {
     boolean mayManageKeys();
 
     /** Returns the policy condition keys that describe the principal. */
-    static Map<String, String> conditionKeys(Principal principal) {
-        Map<String, String> keys = new HashMap<>();
-        keys.put(
+    static Map<String, List<String>> conditionKeys(Principal principal) {
+        Map<String, List<String>> keys = new HashMap<>();
+        BiConsumer<String, String> single = (key, value) -> keys.put(key, List.of(value));
+        single.accept(
                 "aws:PrincipalType",
                 principal instanceof User ? "User" : principal instanceof Root ? "Account" : "Anonymous");
         if (principal instanceof User user) {
-            keys.put("aws:username", user.info().name().value());
-            keys.put("aws:userid", user.info().id().value());
-            keys.put("aws:PrincipalAccount", user.info().id().value());
-            keys.put("aws:PrincipalArn", USER_ARN_PREFIX + user.info().name().value());
-            keys.put("aws:PrincipalIsAWSService", "false");
-            keys.put("aws:ViaAWSService", "false");
+            single.accept("aws:username", user.info().name().value());
+            single.accept("aws:userid", user.info().id().value());
+            single.accept("aws:PrincipalAccount", user.info().id().value());
+            single.accept(
+                    "aws:PrincipalArn", USER_ARN_PREFIX + user.info().name().value());
+            single.accept("aws:PrincipalIsAWSService", "false");
+            single.accept("aws:ViaAWSService", "false");
             // The claims come from the user's row, so they also apply to the user's access keys.
             user.info().origin().ifPresent(origin -> {
-                keys.put("jwt:sub", origin.subject());
+                if (origin.isFromDirectory()) {
+                    keys.putAll(DirectoryAccount.conditionKeys(origin));
+                    return;
+                }
+                single.accept("jwt:sub", origin.subject());
                 for (String claim : List.of("preferred_username", "email")) {
-                    Optional.ofNullable(origin.claims().get(claim)).ifPresent(value -> keys.put("jwt:" + claim, value));
+                    Optional.ofNullable(origin.claims().get(claim))
+                            .ifPresent(value -> single.accept("jwt:" + claim, value));
                 }
             });
         }

@@ -97,7 +97,7 @@ final class SessionAccounts {
     private CompletionStage<Account> addRole(Account account, Role role, AccessKeyId accessKey) {
         return users.findPrincipal(role.id()).thenApply(found -> {
             Principal.User assumed = found.filter(user ->
-                            user.info().enabled() && Role.of(user.info()).equals(role))
+                            user.info().isActive() && Role.of(user.info()).equals(role))
                     .orElseThrow(
                             () -> invalid(
                                     accessKey,
@@ -137,10 +137,7 @@ final class SessionAccounts {
     }
 
     private static ParentState stateOf(Principal.User user) {
-        Optional<String> disabledReason = user.info().enabled()
-                ? Optional.empty()
-                : Optional.of("User " + user.info().name() + " is disabled");
-        return new ParentState(user, SessionKey.ofUser(user.info()), disabledReason);
+        return new ParentState(user, SessionKey.ofUser(user.info()), user.info().disabledReason());
     }
 
     private Verified verify(String token, SessionClaims claims, SessionKey key) {

@@ -77,8 +77,8 @@ public final class SessionIssuer {
      * ACCESS_DENIED if the user is disabled.
      */
     public CompletionStage<TemporaryCredentials> issueForUser(UserInfo user, SessionRequest request) {
-        if (!user.enabled()) {
-            return denied("User " + user.name() + " is disabled");
+        if (!user.isActive()) {
+            return denied(user.disabledReason().orElseThrow());
         }
         return users.ensureSessionSecret(user).thenApply(info -> {
             if (info.sessionGeneration() != user.sessionGeneration()) {

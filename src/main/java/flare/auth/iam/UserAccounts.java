@@ -43,8 +43,8 @@ public final class UserAccounts implements Accounts {
     }
 
     private Optional<String> disabledReason(KeyHolder holder) {
-        if (!holder.user().enabled()) {
-            return Optional.of("User " + holder.user().name() + " is disabled");
+        if (!holder.user().isActive()) {
+            return holder.user().disabledReason();
         }
         if (holder.key().isExpiredAt(clock.instant())) {
             return Optional.of("Access key " + holder.key().accessKey() + " expired at "

@@ -12,7 +12,9 @@ import flare.model.FlareException;
 import flare.model.setting.SettingCondition;
 import flare.model.user.AccessCredentials;
 import flare.model.user.Change;
+import flare.model.user.ExternalIdentity;
 import flare.model.user.ExternalLogin;
+import flare.model.user.GroupName;
 import flare.model.user.KeyMode;
 import flare.model.user.KeyOptions;
 import flare.model.user.PolicyName;
@@ -197,6 +199,20 @@ public final class UserService {
                     }
                     return submitLogin(login);
                 });
+    }
+
+    /**
+     * Creates or updates the user of a person from an LDAP directory. Fails with USER_ALREADY_EXISTS, LIMIT_EXCEEDED, or
+     * PRECONDITION_FAILED if the user has another revision.
+     *
+     * @param revision 0 for a new user
+     */
+    public CompletionStage<Void> storeDirectoryUser(
+            UserProfile profile, ExternalIdentity identity, Set<GroupName> groups, long revision) {
+        ExternalLogin login = new ExternalLogin(profile, identity, Set.of(), groups, ExternalLogin.Source.BROWSER);
+        IdentityCommand command = new IdentityCommand.StoreDirectoryUser(
+                new IdentityCommand.LogInExternal(login, newSessionSecret()), revision);
+        return revision == 0 ? submitCreation(profile, command) : store.submit(command);
     }
 
     private CompletionStage<UserInfo> submitLogin(ExternalLogin login) {

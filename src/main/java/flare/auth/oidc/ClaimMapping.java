@@ -11,7 +11,6 @@ import flare.model.user.ProviderGrants;
 import flare.model.user.UserInfo;
 import flare.model.user.UserName;
 import flare.model.user.UserProfile;
-import java.text.Normalizer;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -250,21 +249,11 @@ final class ClaimMapping {
     private UserName userName(String suffix) {
         String wanted =
                 plainText("preferred_username").or(() -> plainText("email")).orElse(claims.subject());
-        String plain = Normalizer.normalize(wanted, Normalizer.Form.NFD)
-                .replaceAll("\\p{M}", "")
-                .replaceAll("[^A-Za-z0-9+.@_-]+", "-")
-                .replaceFirst("^-+", "");
-        String ending = suffix + "@" + provider;
-        String start = plain.isEmpty() ? "user" : plain;
-        return new UserName(
-                start.substring(0, Math.min(start.length(), UserName.MAX_LENGTH - ending.length())) + ending);
+        return UserName.derive(wanted, suffix + "@" + provider);
     }
 
     /** Returns a claim if it can be stored. It is omitted instead of shortened, because policies may compare it. */
     private Optional<String> plainText(String name) {
-        return claims.text(name)
-                .filter(text -> !text.isBlank() && text.length() <= UserProfile.MAX_TEXT_LENGTH)
-                .filter(text -> text.codePoints()
-                        .noneMatch(c -> Character.isISOControl(c) || Character.getType(c) == Character.SURROGATE));
+        return claims.text(name).filter(UserProfile::isStorable);
     }
 }

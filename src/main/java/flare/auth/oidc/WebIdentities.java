@@ -52,7 +52,7 @@ public final class WebIdentities {
                 return ownUser(token);
             }
             // One message covers all causes, so that a token does not reveal which users exist.
-            UserInfo trusting = found.filter(UserInfo::enabled)
+            UserInfo trusting = found.filter(UserInfo::isActive)
                     .filter(user -> TrustRules.anyMatches(user.trustRules(), provider, claims::all))
                     .orElseThrow(() -> new OidcException(
                             OidcException.Kind.DENIED,

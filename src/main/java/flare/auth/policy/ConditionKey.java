@@ -67,7 +67,10 @@ record ConditionKey(String text) {
             "flare:allowedbyuserpolicy",
             "jwt:sub",
             "jwt:preferred_username",
-            "jwt:email");
+            "jwt:email",
+            "ldap:username",
+            "ldap:user",
+            "ldap:groups");
 
     /** The valid values of the condition keys that S3 restricts to a fixed set of values. */
     private static final Map<String, List<String>> VALUES = Map.of(

@@ -16,7 +16,8 @@ public final class CommandList {
             new Group(
                     "Common commands",
                     List.of("server", "status", "doctor", "trace", "bucket", "user", "client-config")),
-            new Group("Configuration and access", List.of("apply", "settings", "group", "policy", "encryption")),
+            new Group(
+                    "Configuration and access", List.of("apply", "settings", "group", "policy", "ldap", "encryption")),
             new Group(
                     "Objects and disk space", List.of("space", "history", "object", "uploads", "lifecycle", "reclaim")),
             new Group(

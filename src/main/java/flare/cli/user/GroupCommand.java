@@ -4,6 +4,7 @@ import flare.admin.json.user.GroupList;
 import flare.admin.json.user.GroupStatus;
 import flare.cli.common.AdminConnection;
 import flare.cli.common.AdminConnection.Body;
+import flare.cli.common.AdminPath;
 import flare.cli.common.CommandGroup;
 import flare.cli.common.Text;
 import java.io.PrintWriter;
@@ -42,14 +43,31 @@ public final class GroupCommand extends CommandGroup {
                             paramLabel = "POLICY",
                             description = "Attach a named or built-in policy. May be repeated.")
                     @Nullable
-                    List<String> policies) {
+                    List<String> policies,
+            @Option(
+                            names = "--ldap-dn",
+                            paramLabel = "DN",
+                            description =
+                                    "Link the group to a group or a person in the LDAP directory, who become members.")
+                    @Nullable
+                    String ldapDn) {
+        String creation = ldapDn == null
+                ? path(name)
+                : new AdminPath(path(name) + "/ldap").with("dn", ldapDn).text();
         if (policies == null) {
-            server.request("PUT", path(name), Body.EMPTY, GroupStatus.class, GroupCommand::print);
+            server.request("PUT", creation, Body.EMPTY, GroupStatus.class, GroupCommand::print);
             return;
         }
         PolicyNames.require(server, policies);
-        server.sendQuietly("PUT", path(name));
+        server.sendQuietly("PUT", creation);
         change(server, "PUT", path(name) + "/policies/", policies);
+    }
+
+    @Command(
+            name = "unlink",
+            description = "Remove a group's link to the LDAP directory, and the members that came from it.")
+    void unlink(@Mixin AdminConnection server, @Parameters(paramLabel = "GROUP", description = NAME) String name) {
+        server.request("DELETE", path(name) + "/ldap", Body.EMPTY, GroupStatus.class, GroupCommand::print);
     }
 
     @Command(name = "list", description = "List the groups.")
@@ -137,6 +155,9 @@ public final class GroupCommand extends CommandGroup {
 
     private static void print(GroupStatus group, PrintWriter out) {
         out.println("group         " + group.name());
+        if (group.ldapDn() != null) {
+            out.println("ldap dn       " + group.ldapDn());
+        }
         out.println("policies      " + UserText.names(group.policies(), ", "));
         out.println("members       " + UserText.names(group.members(), ", "));
     }

@@ -40,7 +40,7 @@ final class UserText {
                 users,
                 user -> List.of(
                         user.name(),
-                        user.enabled() ? "yes" : "no",
+                        !user.enabled() ? "no" : user.suspension() == null ? "yes" : "suspended",
                         Integer.toString(user.keys().size()),
                         names(
                                 Stream.concat(user.policies().stream(), user.attachedPolicies().stream())
@@ -63,6 +63,12 @@ final class UserText {
         }
         if (user.provider() != null) {
             out.println("provider      " + user.provider());
+        }
+        if (user.ldapDn() != null) {
+            out.println("ldap dn       " + user.ldapDn());
+        }
+        if (user.suspension() != null) {
+            out.println("suspended     " + user.suspension());
         }
         out.println("created       " + user.created());
         printPermissions(user, out);

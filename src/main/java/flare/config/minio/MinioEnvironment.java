@@ -62,8 +62,11 @@ public final class MinioEnvironment {
                     "MINIO_KMS_(?!(SECRET_KEY|SECRET_KEY_FILE|AUTO_ENCRYPTION)$).*",
                     "Flare uses no external key service. Set MINIO_KMS_SECRET_KEY instead (docs/encryption.md)"),
             Map.entry(
-                    "MINIO_IDENTITY_.*",
-                    "Flare has its own settings for OpenID Connect (docs/sso.md), and supports no LDAP or plugins"),
+                    "MINIO_IDENTITY_(?!LDAP_).*",
+                    "Flare has its own settings for OpenID Connect (docs/sso.md), and supports no identity plugins"),
+            Map.entry(
+                    "MINIO_IDENTITY_LDAP_SRV_RECORD_NAME",
+                    "Flare does not look up SRV records. List the servers in FLARE_LDAP_URL (docs/ldap.md)"),
             Map.entry(
                     "MINIO_NOTIFY_(?!(" + MinioNotifyVariables.KINDS + ")_).*",
                     "Flare sends notifications only to webhooks, Kafka, AMQP and NATS (docs/targets.md)"),

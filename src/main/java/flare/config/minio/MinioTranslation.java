@@ -4,6 +4,7 @@ import com.typesafe.config.ConfigUtil;
 import flare.config.InvalidSettingException;
 import flare.config.Settings;
 import flare.config.UncheckedSettings;
+import flare.config.ldap.LdapKey;
 import flare.config.minio.MinioEnvironment.Value;
 import flare.util.io.SecretFile;
 import java.io.IOException;
@@ -30,8 +31,12 @@ public final class MinioTranslation {
     private static final String DEFAULT = "MinIO compatibility";
     private static final String SECRET_KEY = "flare.s3.root-secret-key";
     private static final String STATIC_KEY = "flare.encryption.static-key";
-    private static final Set<String> SECRETS =
-            Set.of(SECRET_KEY, STATIC_KEY, MinioAuditWebhook.URL, MinioAuditWebhook.AUTHORIZATION);
+    private static final Set<String> SECRETS = Set.of(
+            SECRET_KEY,
+            STATIC_KEY,
+            LdapKey.BIND_PASSWORD.setting(),
+            MinioAuditWebhook.URL,
+            MinioAuditWebhook.AUTHORIZATION);
     private static final int S3_PORT = 9000;
     private static final int CONSOLE_PORT = 9001;
     private static final int DATA_PORT = 9100;
@@ -69,6 +74,7 @@ public final class MinioTranslation {
         translation.translateEncryption();
         translation.translateBuckets();
         MinioAuditWebhook.find(environment).ifPresent(webhook -> translation.translateAudit(webhook, options));
+        translation.translateLdap(options);
         translation.translateTargets(options);
         translation.translateOthers(options);
         translation.translateParity();
@@ -307,17 +313,30 @@ public final class MinioTranslation {
     private void translateAudit(MinioAuditWebhook webhook, Options options) {
         if (!given.isSet(MinioAuditWebhook.URL)) {
             webhook.settings().forEach(this::set);
-            findAuthorities(options)
-                    .filter(directory -> webhook.usesTls()
-                            && !CertificateFiles.readDiscovered(directory, warnings::add)
-                                    .isEmpty())
-                    .ifPresent(directory -> set(
-                            "flare.audit.webhook.ca-file",
-                            new Value("MinIO's certificate directory", directory.toString())));
+            if (webhook.usesTls()) {
+                trustAuthorities("flare.audit.webhook.ca-file", options);
+            }
             used.add(webhook.enableVariable());
             warnings.add("The audit webhook receives Flare's records, whose fields differ from MinIO's. Adapt the"
                     + " queries and alerts that read them (docs/audit-log.md).");
         }
+    }
+
+    /** Flare's own URL overrides all of the variables, so that MinIO's password is never sent to another server. */
+    private void translateLdap(Options options) {
+        Map<String, Value> ldap = given.isSet(LdapKey.URL.setting()) ? Map.of() : new MinioLdap(environment).settings();
+        if (!ldap.isEmpty()) {
+            ldap.forEach(this::set);
+            used.addAll(MinioLdap.switches());
+            trustAuthorities("flare.ldap.ca-file", options);
+        }
+    }
+
+    private void trustAuthorities(String key, Options options) {
+        findAuthorities(options)
+                .filter(directory -> !CertificateFiles.readDiscovered(directory, warnings::add)
+                        .isEmpty())
+                .ifPresent(directory -> set(key, new Value("MinIO's certificate directory", directory.toString())));
     }
 
     private void translateTargets(Options options) {

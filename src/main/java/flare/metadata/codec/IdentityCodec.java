@@ -34,12 +34,16 @@ public final class IdentityCodec {
                 .setProvider(identity.provider())
                 .setSubject(identity.subject())
                 .addAllClaims(encodeClaims(identity.claims()))
+                .addAllGroups(identity.groups())
                 .build();
     }
 
     public static ExternalIdentity decode(ExternalIdentityValue identity) {
         return new ExternalIdentity(
-                identity.getProvider(), identity.getSubject(), decodeClaims(identity.getClaimsList()));
+                identity.getProvider(),
+                identity.getSubject(),
+                decodeClaims(identity.getClaimsList()),
+                identity.getGroupsList());
     }
 
     /** Converts policy or group names to their stored form. */

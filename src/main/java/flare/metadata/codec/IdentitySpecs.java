@@ -7,11 +7,13 @@ import flare.metadata.wire.ChangeTrustRulesOrder;
 import flare.metadata.wire.LogInExternalOrder;
 import flare.metadata.wire.Operation;
 import flare.metadata.wire.PutKeyOrder;
+import flare.metadata.wire.StoreDirectoryUserOrder;
 import flare.model.BucketInfo.Document;
 import flare.model.CanonicalId;
 import flare.model.Fault;
 import flare.model.FlareException;
 import flare.model.user.Change;
+import flare.model.user.DirectoryAccount;
 import flare.model.user.ExternalLogin;
 import flare.model.user.GroupName;
 import flare.model.user.KeyMode;
@@ -65,6 +67,23 @@ final class IdentitySpecs {
             CommandSpec.of(IdentityCommand.RecordGrants.class, Operation::getRecordGrants)
                     .since(FeatureLevel.DECLARED_GRANTS)
                     .checked(IdentitySpecs::checkGrants),
+            CommandSpec.of(IdentityCommand.LinkGroup.class, Operation::getLinkGroup)
+                    .since(FeatureLevel.LDAP)
+                    .checked(link -> link.ldapDn()
+                            .ifPresent(dn -> CommandCheck.require(
+                                    !dn.isEmpty() && dn.length() <= DirectoryAccount.MAX_DN_LENGTH,
+                                    "length of the DN",
+                                    dn.length()))),
+            CommandSpec.of(
+                            IdentityCommand.StoreDirectoryUser.class,
+                            Operation::getStoreDirectoryUser,
+                            store -> StoreDirectoryUserOrder.newBuilder()
+                                    .setLogin(write(store.login()))
+                                    .setRevision(store.revision())
+                                    .build(),
+                            store ->
+                                    new IdentityCommand.StoreDirectoryUser(read(store.getLogin()), store.getRevision()))
+                    .since(FeatureLevel.LDAP),
             CommandSpec.of(IdentityCommand.SetSessionSecret.class, Operation::getSetSessionSecret),
             CommandSpec.of(
                     IdentityCommand.LogInExternal.class,

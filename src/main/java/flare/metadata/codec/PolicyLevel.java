@@ -20,9 +20,8 @@ final class PolicyLevel {
 
     private static final JsonFactory JSON = new JsonFactory();
 
-    private static final String USER_POLICY_KEY = "flare:allowedbyuserpolicy";
-    private static final Pattern USER_POLICY_VARIABLE =
-            Pattern.compile("\\$\\{\\p{javaWhitespace}*+" + USER_POLICY_KEY);
+    private static final Pattern NEW_KEY = Pattern.compile("flare:allowedbyuserpolicy|ldap:(?:user|username|groups)");
+    private static final Pattern NEW_VARIABLE = Pattern.compile("\\$\\{\\p{javaWhitespace}*+(?:" + NEW_KEY + ")");
 
     private static final List<String> BASELINE_ACTIONS =
             List.of("flare:administer", "flare:manageownkeys", "flare:replicate");
@@ -40,9 +39,9 @@ final class PolicyLevel {
             for (JsonToken token = parser.nextToken(); token != null; token = parser.nextToken()) {
                 String text = parser.getText().toLowerCase(Locale.ROOT);
                 if (token == JsonToken.FIELD_NAME
-                        ? text.equals(USER_POLICY_KEY)
-                        : USER_POLICY_VARIABLE.matcher(text).find()) {
-                    return FeatureLevel.USER_POLICY_KEY;
+                        ? NEW_KEY.matcher(text).matches()
+                        : NEW_VARIABLE.matcher(text).find()) {
+                    return Math.max(FeatureLevel.USER_POLICY_KEY, FeatureLevel.LDAP);
                 }
                 deniesOrExcludes |= text.equals("deny") || parser.getText().equals("NotAction");
                 hasDelegatedAction |= isDelegatedAction(text, parser.getParsingContext());

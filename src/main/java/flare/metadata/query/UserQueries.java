@@ -206,7 +206,8 @@ final class UserQueries {
                 name,
                 IdentityCodec.decodeAll(row.getPoliciesList(), PolicyName::new),
                 Instant.ofEpochMilli(row.getCreatedMillis()),
-                Instant.ofEpochMilli(row.getUpdatedMillis()));
+                Instant.ofEpochMilli(row.getUpdatedMillis()),
+                row.hasLdapDn() ? Optional.of(row.getLdapDn()) : Optional.empty());
     }
 
     Optional<UserInfo> byName(UserName name) {

@@ -123,7 +123,12 @@ public final class LookupCache {
                 + user.trustRules().stream()
                         .mapToLong(rule -> estimateBytes(rule.claims()))
                         .sum()
-                + user.origin().map(origin -> estimateBytes(origin.claims())).orElse(0L);
+                + user.origin()
+                        .map(origin -> estimateBytes(origin.claims())
+                                + origin.groups().stream()
+                                        .mapToLong(dn -> ITEM_BYTES + dn.length())
+                                        .sum())
+                        .orElse(0L);
     }
 
     private static long estimateBytes(Map<String, String> claims) {

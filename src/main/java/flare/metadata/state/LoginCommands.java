@@ -38,8 +38,9 @@ import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
  */
 final class LoginCommands {
 
-    static final HandlerTable<LoginCommands> HANDLERS =
-            new HandlerTable<LoginCommands>().on(IdentityCommand.LogInExternal.class, LoginCommands::logIn);
+    static final HandlerTable<LoginCommands> HANDLERS = new HandlerTable<LoginCommands>()
+            .on(IdentityCommand.LogInExternal.class, LoginCommands::logIn)
+            .on(IdentityCommand.StoreDirectoryUser.class, LoginCommands::storeDirectoryUser);
 
     private record Grants(List<String> policies, List<String> groups) {
 
@@ -80,10 +81,34 @@ final class LoginCommands {
                 .filter(name -> IdentityRows.hasGroup(batch, name))
                 .toList());
         Grants grants = new Grants(policies, groups);
+        return find(identity)
+                .map(user -> update(user, login, grants))
+                .orElseGet(() -> create(login, grants, logIn.secret()));
+    }
+
+    Command.Done storeDirectoryUser(IdentityCommand.StoreDirectoryUser store) {
+        ExternalIdentity identity = store.login().login().identity();
+        Optional<UserRow.Builder> before = find(identity);
+        ApplyContext.require(
+                before.map(UserRow.Builder::getRevision).orElse(0L) == store.revision(),
+                Fault.PRECONDITION_FAILED,
+                () -> "The user has changed since it was compared with the directory");
+        Command.Done done = logIn(store.login());
+        return before.filter(user -> identity.suspension().isPresent()
+                        && IdentityCodec.decode(user.getOrigin().getIdentity())
+                                .suspension()
+                                .isEmpty())
+                .map(user -> users.setSessionSecret(new IdentityCommand.SetSessionSecret(
+                        new CanonicalId(user.getProfile().getId()),
+                        store.login().secret(),
+                        true)))
+                .orElse(done);
+    }
+
+    private Optional<UserRow.Builder> find(ExternalIdentity identity) {
         byte[] id = batch.get(Family.IDENTITY, Keys.name(IdentityRows.origin(identity.provider(), identity.subject())));
-        return id == null
-                ? create(login, grants, logIn.secret())
-                : update(users.get(new CanonicalId(new String(id, StandardCharsets.UTF_8))), login, grants);
+        return Optional.ofNullable(id)
+                .map(found -> users.get(new CanonicalId(new String(found, StandardCharsets.UTF_8))));
     }
 
     private Command.Done create(ExternalLogin login, Grants grants, SessionSecret secret) {

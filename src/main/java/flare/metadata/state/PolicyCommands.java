@@ -35,6 +35,7 @@ final class PolicyCommands {
             .on(IdentityCommand.PutPolicy.class, PolicyCommands::putPolicy)
             .on(IdentityCommand.RemovePolicy.class, PolicyCommands::removePolicy)
             .on(IdentityCommand.ChangeGroup.class, PolicyCommands::changeGroup)
+            .on(IdentityCommand.LinkGroup.class, PolicyCommands::linkGroup)
             .on(IdentityCommand.RemoveGroup.class, PolicyCommands::removeGroup)
             .on(IdentityCommand.ChangeUser.class, PolicyCommands::changeUser)
             .on(IdentityCommand.RecordGrants.class, PolicyCommands::recordGrants);
@@ -118,12 +119,24 @@ final class PolicyCommands {
         return raisePolicyVersion();
     }
 
+    Command.Done linkGroup(IdentityCommand.LinkGroup link) {
+        Command.Done done = changeGroup(new IdentityCommand.ChangeGroup(
+                link.name(), Change.none(), link.ldapDn().isPresent()));
+        GroupRow.Builder group = requireGroup(link.name()).toBuilder().clearLdapDn();
+        link.ldapDn().ifPresent(group::setLdapDn);
+        batch.put(Family.IDENTITY, IdentityRows.group(link.name().value()), group.build());
+        return done;
+    }
+
     Command.Done removeGroup(IdentityCommand.RemoveGroup remove) {
         String name = remove.name().value();
         GroupRow group = requireGroup(remove.name());
         requireUnused(
                 IdentityRows.membersOf(name),
-                user -> "Group " + name + " has the member " + user + ". Remove all members first.");
+                user -> "Group " + name + " has the member " + user + ". "
+                        + (group.hasLdapDn()
+                                ? "Run 'flare group unlink " + name + "' first."
+                                : "Remove all members first."));
         IdentityRows.reindex(batch, IdentityRows.indexOf(name, group), Set.of(), Keys.FIRST);
         batch.delete(Family.IDENTITY, IdentityRows.group(name));
         counters.setGroups(counters.getGroups() - 1);

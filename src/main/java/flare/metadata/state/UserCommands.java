@@ -21,6 +21,7 @@ import flare.model.Fault;
 import flare.model.FlareException;
 import flare.model.user.AccessCredentials;
 import flare.model.user.AccessKeyText;
+import flare.model.user.DirectoryAccount;
 import flare.model.user.ExternalIdentity;
 import flare.model.user.KeyMode;
 import flare.model.user.KeyOptions;
@@ -204,10 +205,12 @@ final class UserCommands {
         return key.setPair(pair);
     }
 
-    /** Flare does not learn when the provider removes an account, so the keys of such a user must expire. */
+    /** Flare does not learn when an OpenID Connect provider removes an account, so the keys of such a user must expire. */
     private static void requireExpiryIfExternal(UserRow.Builder user, boolean expires) {
         ApplyContext.require(
-                expires || !user.hasOrigin(),
+                expires
+                        || !user.hasOrigin()
+                        || user.getOrigin().getIdentity().getProvider().equals(DirectoryAccount.PROVIDER),
                 Fault.INVALID_ARGUMENT,
                 () -> "User " + user.getProfile().getName() + " comes from an identity provider, so each access key"
                         + " must have an expiry");

@@ -13,12 +13,13 @@ public final class SecretFields {
             "x-amz-security-token",
             "x-amz-s3session-token",
             "webidentitytoken",
+            "ldappassword",
             "x-amz-server-side-encryption-customer-key",
             "x-amz-copy-source-server-side-encryption-customer-key");
 
     private SecretFields() {}
 
-    /** Returns true if the field holds a session token or an SSE-C key. The name is case-insensitive. */
+    /** Returns true if the field holds a session token, a password or an SSE-C key. The name is case-insensitive. */
     public static boolean isSecret(String name) {
         return NAMES.contains(name.toLowerCase(Locale.ROOT));
     }

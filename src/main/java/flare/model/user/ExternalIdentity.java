@@ -1,6 +1,8 @@
 package flare.model.user;
 
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
@@ -9,8 +11,9 @@ import java.util.regex.Pattern;
  * @param provider the provider's name in the settings
  * @param subject the {@code sub} claim
  * @param claims other claims, as of the last login
+ * @param groups the groups of a {@link DirectoryAccount}
  */
-public record ExternalIdentity(String provider, String subject, Map<String, String> claims) {
+public record ExternalIdentity(String provider, String subject, Map<String, String> claims, List<String> groups) {
 
     public static final int MAX_SUBJECT_LENGTH = 255;
 
@@ -26,6 +29,25 @@ public record ExternalIdentity(String provider, String subject, Map<String, Stri
         Claims.checkProvider(provider);
         NameText.requirePlain("subject", subject, MAX_SUBJECT_LENGTH);
         claims = Claims.copyOf(claims);
+        if (groups.size() > DirectoryAccount.MAX_GROUPS) {
+            throw new IllegalArgumentException(
+                    "There are " + groups.size() + " groups, but the limit is " + DirectoryAccount.MAX_GROUPS);
+        }
+        groups.forEach(DirectoryAccount::checkDn);
+        groups = List.copyOf(groups);
+    }
+
+    public ExternalIdentity(String provider, String subject, Map<String, String> claims) {
+        this(provider, subject, claims, List.of());
+    }
+
+    public boolean isFromDirectory() {
+        return provider.equals(DirectoryAccount.PROVIDER);
+    }
+
+    /** Returns the reason why the directory's account gives no access now. */
+    public Optional<String> suspension() {
+        return Optional.ofNullable(claims.get(DirectoryAccount.SUSPENSION));
     }
 
     /** Returns the issue time of the token that the claims are from, or 0 if it is unknown. */

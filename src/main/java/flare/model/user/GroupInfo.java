@@ -2,11 +2,17 @@ package flare.model.user;
 
 import java.time.Instant;
 import java.util.Collections;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** A group of users. Its policies apply to all members. Groups cannot be nested. */
-public record GroupInfo(GroupName name, Set<PolicyName> policies, Instant created, Instant updated) {
+/**
+ * A group of users. Its policies apply to all members. Groups cannot be nested.
+ *
+ * @param ldapDn the person or the group in the LDAP directory whose users are members
+ */
+public record GroupInfo(
+        GroupName name, Set<PolicyName> policies, Instant created, Instant updated, Optional<String> ldapDn) {
 
     public static final int MAX_GROUPS = 1_000;
     public static final int MAX_POLICIES = 16;

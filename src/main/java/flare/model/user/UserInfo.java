@@ -70,6 +70,26 @@ public record UserInfo(
                 || !Set.of(PolicyName.OWN_KEYS).containsAll(attachedPolicies);
     }
 
+    /** Returns the reason why all keys and sessions are rejected: an administrator or the directory has disabled the user. */
+    public Optional<String> disabledReason() {
+        return enabled
+                ? origin.flatMap(ExternalIdentity::suspension)
+                        .map(reason -> "User " + name() + " is suspended, because " + reason)
+                : Optional.of("User " + name() + " is disabled");
+    }
+
+    public boolean isActive() {
+        return disabledReason().isEmpty();
+    }
+
+    public boolean isFromDirectory() {
+        return origin.filter(ExternalIdentity::isFromDirectory).isPresent();
+    }
+
+    public Optional<DirectoryAccount> directoryAccount() {
+        return origin.flatMap(DirectoryAccount::of);
+    }
+
     public Optional<UserKey> key(String accessKey) {
         return Optional.ofNullable(keys.get(accessKey));
     }

@@ -16,6 +16,14 @@ public record UserProfile(CanonicalId id, UserName name, Optional<String> displa
         email.ifPresent(text -> check("email address", text));
     }
 
+    /** Returns true if a text from an identity provider is a valid display name or address. */
+    public static boolean isStorable(String text) {
+        return !text.isBlank()
+                && text.length() <= MAX_TEXT_LENGTH
+                && text.codePoints()
+                        .noneMatch(c -> Character.isISOControl(c) || Character.getType(c) == Character.SURROGATE);
+    }
+
     private static void check(String field, String text) {
         if (text.isBlank() || text.length() > MAX_TEXT_LENGTH || text.chars().anyMatch(c -> c < ' ' || c == 0x7f)) {
             throw new IllegalArgumentException("Invalid " + field + " '" + text + "': use 1 to " + MAX_TEXT_LENGTH

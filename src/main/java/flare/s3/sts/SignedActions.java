@@ -79,7 +79,7 @@ final class SignedActions {
                         return session;
                     }
                     return session.withRole(
-                            role.filter(UserInfo::enabled)
+                            role.filter(UserInfo::isActive)
                                     .orElseThrow(
                                             () -> new StsException(
                                                     403,

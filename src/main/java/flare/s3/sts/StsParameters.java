@@ -26,6 +26,7 @@ public final class StsParameters {
     public static final String DURATION = "DurationSeconds";
     public static final String SESSION_NAME = "RoleSessionName";
     public static final String POLICY = "Policy";
+    static final String LDAP_PASSWORD = "LDAPPassword";
     static final String ROLE = "RoleArn";
 
     static final String ACTION = "Action";
@@ -63,9 +64,8 @@ public final class StsParameters {
             }
             String[] parts = pair.split("=", 2);
             String name = PercentCode.decodeQueryLeniently(parts[0]).strip();
-            String value = parts.length < 2
-                    ? ""
-                    : PercentCode.decodeQueryLeniently(parts[1]).strip();
+            String exact = parts.length < 2 ? "" : PercentCode.decodeQueryLeniently(parts[1]);
+            String value = name.equals(LDAP_PASSWORD) ? exact : exact.strip();
             String earlier = values.put(name, value);
             if (earlier != null && !earlier.equals(value)) {
                 throw StsException.validation("The parameter " + printable(name) + " has two different values");
@@ -74,7 +74,7 @@ public final class StsParameters {
         return new StsParameters(values, minio);
     }
 
-    /** Returns a parameter without surrounding white space. An empty parameter is treated as absent. */
+    /** Returns a parameter without surrounding white space, which only a password keeps. An empty parameter is treated as absent. */
     public Optional<String> optional(String name) {
         return Optional.ofNullable(values.get(name)).filter(value -> !value.isEmpty());
     }

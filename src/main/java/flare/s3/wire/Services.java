@@ -1,12 +1,14 @@
 package flare.s3.wire;
 
 import flare.auth.iam.UserService;
+import flare.auth.ldap.LdapDirectory;
 import flare.auth.oidc.Providers;
 import flare.object.BucketService;
 import flare.object.MultipartService;
 import flare.object.ObjectService;
 import flare.object.ReclaimableSpace;
 import flare.sync.events.listen.ChangeReaders;
+import java.util.Optional;
 
 public record Services(
         ObjectService objects,
@@ -15,4 +17,5 @@ public record Services(
         ReclaimableSpace reclaimable,
         ChangeReaders changes,
         UserService users,
-        Providers providers) {}
+        Providers providers,
+        Optional<LdapDirectory> directory) {}

@@ -110,7 +110,8 @@ abstract class AdminPortFixture {
     }
 
     static IdentityAdministration identity(InMemoryMetadata metadata, Settings settings, InstantSource clock) {
-        return IdentityAdministration.of(new UserService(metadata, Duration.ofSeconds(5)), metadata, settings, clock);
+        return IdentityAdministration.of(
+                new UserService(metadata, Duration.ofSeconds(5)), Optional.empty(), metadata, settings, clock);
     }
 
     ApiProcess process(IdentityAdministration identity) {

@@ -64,6 +64,7 @@ enum Golden {
     ANNOUNCED_VERSION("level-13-announced-version", GoldenAnnouncedVersion::entry),
     KEPT_SETTINGS("level-13-kept-settings", GoldenKeptSettings::entry),
     FETCHED_BLOB("level-13-fetched-blob", GoldenFetchedBlob::entry),
+    LDAP("level-13-ldap", GoldenLdap::entry),
     DISCARDS("level-13-discards", GoldenDiscards::entry),
     DECLARED_GRANTS("level-13-declared-grants", GoldenDeclaredGrants::entry);
 

@@ -5,6 +5,7 @@ import flare.metadata.IdentityCommand;
 import flare.metadata.Query;
 import flare.model.BucketInfo.Document;
 import flare.model.Fault;
+import flare.model.user.Change;
 import flare.model.user.GroupInfo;
 import flare.model.user.GroupName;
 import flare.model.user.NamedPolicy;
@@ -56,14 +57,24 @@ final class ModelPolicies {
             case IdentityCommand.ChangeGroup change -> {
                 ModelEntry.require(change.create() || has(change.name()), Fault.NO_SUCH_GROUP, "group");
                 change.policies().add().forEach(this::require);
-                GroupInfo old = groups.getOrDefault(change.name(), new GroupInfo(change.name(), Set.of(), now, now));
+                GroupInfo old = groups.getOrDefault(
+                        change.name(), new GroupInfo(change.name(), Set.of(), now, now, Optional.empty()));
                 Set<PolicyName> attached = change.policies().applyTo(old.policies());
                 ModelEntry.require(
                         attached.size() <= GroupInfo.MAX_POLICIES
                                 && (has(change.name()) || groups.size() < GroupInfo.MAX_GROUPS),
                         Fault.LIMIT_EXCEEDED,
                         "group");
-                groups.put(change.name(), new GroupInfo(change.name(), attached, old.created(), now));
+                groups.put(change.name(), new GroupInfo(change.name(), attached, old.created(), now, old.ldapDn()));
+            }
+            case IdentityCommand.LinkGroup link -> {
+                execute(
+                        new IdentityCommand.ChangeGroup(
+                                link.name(), Change.none(), link.ldapDn().isPresent()),
+                        now);
+                GroupInfo old = Objects.requireNonNull(groups.get(link.name()));
+                groups.put(link.name(), new GroupInfo(link.name(), old.policies(), old.created(), now, link.ldapDn()));
+                return true;
             }
             case IdentityCommand.RemoveGroup remove -> {
                 require(remove.name());

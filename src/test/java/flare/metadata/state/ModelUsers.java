@@ -46,6 +46,9 @@ final class ModelUsers {
     private boolean renewsKeys;
 
     Command.Done execute(Command<?> command, long version, Instant now, int level) {
+        if (command instanceof IdentityCommand.StoreDirectoryUser store) {
+            return storeDirectoryUser(store, version, now, level);
+        }
         serial = level >= 12 ? version : 0;
         renewsKeys = level >= 13;
         long revoked = now.toEpochMilli() + (level >= 13 ? 60_000 : 0);
@@ -88,6 +91,25 @@ final class ModelUsers {
             user.revision = version;
             all.put(user.profile.id(), user);
         }
+        return new Command.Done();
+    }
+
+    private Command.Done storeDirectoryUser(
+            IdentityCommand.StoreDirectoryUser store, long version, Instant now, int level) {
+        ExternalIdentity identity = store.login().login().identity();
+        Optional<UserInfo> before = findUser(user -> user.comesFrom(identity.provider(), identity.subject()))
+                .map(ModelUser::info);
+        ModelEntry.require(
+                before.map(UserInfo::revision).orElse(0L) == store.revision(), Fault.PRECONDITION_FAILED, "revision");
+        execute(store.login(), version, now, level);
+        before.filter(user -> user.origin().orElseThrow().suspension().isEmpty()
+                        && identity.suspension().isPresent())
+                .ifPresent(user -> execute(
+                        new IdentityCommand.SetSessionSecret(
+                                user.id(), store.login().secret(), true),
+                        version,
+                        now,
+                        level));
         return new Command.Done();
     }
 
@@ -276,7 +298,12 @@ final class ModelUsers {
 
     private void putKey(ModelUser user, AccessCredentials key, KeyOptions options, KeyMode mode, Instant now) {
         String accessKey = key.accessKey();
-        ModelEntry.require(user.origin.isEmpty() || options.expires().isPresent(), Fault.INVALID_ARGUMENT, "expiry");
+        ModelEntry.require(
+                user.origin.isEmpty()
+                        || user.info().isFromDirectory()
+                        || options.expires().isPresent(),
+                Fault.INVALID_ARGUMENT,
+                "expiry");
         UserKey old = user.keys.get(accessKey);
         if (old == null || mode == KeyMode.ADD) {
             ModelEntry.require(

@@ -6,6 +6,7 @@ import flare.model.BucketInfo.Document;
 import flare.model.CanonicalId;
 import flare.model.user.AccessCredentials;
 import flare.model.user.Change;
+import flare.model.user.DirectoryAccount;
 import flare.model.user.ExternalIdentity;
 import flare.model.user.ExternalLogin;
 import flare.model.user.GroupName;
@@ -48,7 +49,7 @@ final class RandomIdentities {
     Command<?> command() {
         int number = random.nextInt(RandomUsers.USERS);
         CanonicalId user = RandomUsers.id(number);
-        return switch (random.nextInt(17)) {
+        return switch (random.nextInt(19)) {
             case 0, 1 -> new IdentityCommand.PutPolicy(one(POLICIES), document());
             case 2 -> new IdentityCommand.RemovePolicy(one(POLICIES));
             case 3, 4 -> new IdentityCommand.ChangeGroup(one(GROUPS), change(POLICIES), random.nextInt(4) > 0);
@@ -60,8 +61,19 @@ final class RandomIdentities {
             case 13 -> new IdentityCommand.SetSessionSecret(user, SessionSecret.random(random), random.nextBoolean());
             case 14 ->
                 new IdentityCommand.RecordGrants(one(List.of("first", "second")), change(List.of("a", "a/b", "c")));
+            case 15 -> new IdentityCommand.LinkGroup(one(GROUPS), maybe("cn=g"));
+            case 16 -> storeDirectoryUser(user);
             default -> new IdentityCommand.LogInExternal(login(user), SessionSecret.random(random));
         };
+    }
+
+    private Command<?> storeDirectoryUser(CanonicalId user) {
+        DirectoryAccount account =
+                new DirectoryAccount(subject(random.nextInt(2)), "n", "uid=n", List.of("cn=g"), maybe("gone"));
+        ExternalLogin login = new ExternalLogin(
+                login(user).profile(), account.toIdentity(), Set.of(), some(GROUPS), ExternalLogin.Source.BROWSER);
+        return new IdentityCommand.StoreDirectoryUser(
+                new IdentityCommand.LogInExternal(login, SessionSecret.random(random)), random.nextInt(4) / 3);
     }
 
     private ExternalLogin login(CanonicalId user) {

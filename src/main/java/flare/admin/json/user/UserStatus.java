@@ -1,6 +1,7 @@
 package flare.admin.json.user;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import flare.model.user.DirectoryAccount;
 import flare.model.user.ExternalIdentity;
 import flare.model.user.GroupName;
 import flare.model.user.PolicyName;
@@ -16,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param policies the names of the user's inline policies
  * @param attachedPolicies the named and built-in policies that are attached to the user directly
  * @param provider the identity provider through which the user logs in, or null for a local user
+ * @param suspension the reason why the LDAP directory's account gives no access now
  * @param warnings warnings about a policy that was just stored; omitted from the JSON if there are none
  */
 public record UserStatus(
@@ -31,6 +33,8 @@ public record UserStatus(
         List<String> groups,
         List<Trust> trust,
         @Nullable String provider,
+        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String ldapDn,
+        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String suspension,
         @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> warnings) {
 
     public UserStatus {
@@ -56,6 +60,8 @@ public record UserStatus(
                 groups,
                 trust,
                 provider,
+                ldapDn,
+                suspension,
                 messages);
     }
 
@@ -95,6 +101,8 @@ public record UserStatus(
                 user.groups().stream().map(GroupName::value).toList(),
                 user.trustRules().stream().map(Trust::of).toList(),
                 user.origin().map(ExternalIdentity::provider).orElse(null),
+                user.directoryAccount().map(DirectoryAccount::dn).orElse(null),
+                user.origin().flatMap(ExternalIdentity::suspension).orElse(null),
                 List.of());
     }
 }

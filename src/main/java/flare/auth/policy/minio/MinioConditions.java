@@ -36,8 +36,8 @@ final class MinioConditions {
     /** Keys that are empty in MinIO if the request lacks them, and absent in Flare. */
     private static final Set<String> EMPTY_IN_MINIO = Set.of("s3:versionid", "aws:referer", "aws:useragent");
 
-    private static final Pattern UNKNOWN_VARIABLE =
-            Pattern.compile("\\$\\{(?!(?:aws:username|jwt:sub|jwt:preferred_username|jwt:email|[*?$])})");
+    private static final Pattern UNKNOWN_VARIABLE = Pattern.compile(
+            "\\$\\{(?!(?:aws:username|jwt:sub|jwt:preferred_username|jwt:email|ldap:username|ldap:user|[*?$])})");
 
     /**
      * @param kept the Condition element for Flare

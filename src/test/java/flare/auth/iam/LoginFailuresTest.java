@@ -1,4 +1,4 @@
-package flare.admin.console;
+package flare.auth.iam;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

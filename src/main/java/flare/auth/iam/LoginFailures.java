@@ -1,4 +1,4 @@
-package flare.admin.console;
+package flare.auth.iam;
 
 import flare.model.Origin;
 import java.time.Duration;
@@ -15,10 +15,10 @@ import java.util.Optional;
  * <p>When the table is full, the oldest counter is evicted, and new counters for the same address start at its value.
  * An attacker therefore cannot end a lockout by filling the table with other access keys.
  */
-final class LoginFailures {
+public final class LoginFailures {
 
-    static final int FREE_ATTEMPTS = 5;
-    static final int MAX_ENTRIES = 10_000;
+    public static final int FREE_ATTEMPTS = 5;
+    public static final int MAX_ENTRIES = 10_000;
 
     private static final Duration FIRST_LOCKOUT = Duration.ofSeconds(5);
     private static final int MAX_DOUBLINGS = 8;
@@ -31,6 +31,11 @@ final class LoginFailures {
             return last.plus(RESET_AFTER).isBefore(now);
         }
 
+        Optional<Duration> remainingLockout(Instant now) {
+            return Optional.of(Duration.between(now, last.plus(lockoutAfter(count))))
+                    .filter(Duration::isPositive);
+        }
+
         Tries max(Tries other) {
             return new Tries(Math.max(count, other.count), last.isAfter(other.last) ? last : other.last);
         }
@@ -40,7 +45,7 @@ final class LoginFailures {
     private final Map<Attempt, Tries> failures = new LinkedHashMap<>();
     private final Map<String, Tries> evictedByAddress = new LinkedHashMap<>();
 
-    LoginFailures(InstantSource clock) {
+    public LoginFailures(InstantSource clock) {
         this.clock = clock;
     }
 
@@ -50,26 +55,31 @@ final class LoginFailures {
      * @param accessKey must be well-formed, because its maximum length bounds the table's memory use
      * @return the remaining lockout time, or empty if the attempt is allowed
      */
-    synchronized Optional<Duration> attempt(String accessKey, Origin origin) {
+    public synchronized Optional<Duration> attempt(String accessKey, Origin origin) {
         Attempt attempt = new Attempt(accessKey, origin.toString());
         Instant now = clock.instant();
-        Tries tries = failures.remove(attempt);
-        if (tries == null) {
-            tries = evictedByAddress.get(attempt.address());
-        }
-        if (tries == null || tries.isExpired(now)) {
-            tries = new Tries(0, now);
-        }
-        Instant next = tries.last().plus(lockout(tries.count()));
-        boolean lockedOut = now.isBefore(next);
-        failures.put(attempt, lockedOut ? tries : new Tries(tries.count() + 1, now));
+        Tries tries = triesOf(attempt, now);
+        Optional<Duration> lockout = tries.remainingLockout(now);
+        failures.remove(attempt);
+        failures.put(attempt, lockout.isPresent() ? tries : new Tries(tries.count() + 1, now));
         if (failures.size() > MAX_ENTRIES) {
             evictOldest(now);
         }
-        return lockedOut ? Optional.of(Duration.between(now, next)) : Optional.empty();
+        return lockout;
     }
 
-    synchronized void succeeded(String accessKey, Origin origin) {
+    /** Returns the remaining lockout time, without counting an attempt. */
+    public synchronized Optional<Duration> lockout(String accessKey, Origin origin) {
+        Instant now = clock.instant();
+        return triesOf(new Attempt(accessKey, origin.toString()), now).remainingLockout(now);
+    }
+
+    private Tries triesOf(Attempt attempt, Instant now) {
+        Tries tries = failures.getOrDefault(attempt, evictedByAddress.get(attempt.address()));
+        return tries == null || tries.isExpired(now) ? new Tries(0, now) : tries;
+    }
+
+    public synchronized void succeeded(String accessKey, Origin origin) {
         failures.remove(new Attempt(accessKey, origin.toString()));
     }
 
@@ -88,7 +98,7 @@ final class LoginFailures {
         }
     }
 
-    private static Duration lockout(int failures) {
+    private static Duration lockoutAfter(int failures) {
         return failures < FREE_ATTEMPTS
                 ? Duration.ZERO
                 : FIRST_LOCKOUT.multipliedBy(1L << Math.min(failures - FREE_ATTEMPTS, MAX_DOUBLINGS));

@@ -1,0 +1,202 @@
+package flare.auth.ldap;
+
+import com.unboundid.ldap.sdk.DN;
+import com.unboundid.ldap.sdk.Filter;
+import com.unboundid.ldap.sdk.LDAPConnection;
+import com.unboundid.ldap.sdk.LDAPException;
+import com.unboundid.ldap.sdk.ResultCode;
+import com.unboundid.ldap.sdk.SearchRequest;
+import com.unboundid.ldap.sdk.SearchResultEntry;
+import com.unboundid.ldap.sdk.SearchScope;
+import flare.auth.ldap.DirectoryException.Kind;
+import flare.config.ldap.LdapKey;
+import flare.config.ldap.LdapSettings;
+import flare.config.ldap.LdapSyntax;
+import flare.model.user.DirectoryAccount;
+import java.time.InstantSource;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * The searches on one connection. Methods block, and throw {@link DirectoryException} instead of returning a partial result.
+ * Referrals are not followed, because they would send the password to a server that the settings do not name.
+ */
+public final class Searches implements AutoCloseable {
+
+    private static final String ANY_MEMBER = "(|(member=%d)(uniqueMember=%d)(memberUid=%s))";
+
+    /** LDAP_MATCHING_RULE_IN_CHAIN makes Active Directory include nested groups. */
+    private static final String NESTED_MEMBER = "(member:1.2.840.113556.1.4.1941:=%d)";
+
+    private static final int MAX_PEOPLE = 100;
+    private static final Filter ANY = Filter.createPresenceFilter("objectClass");
+
+    private final LdapSettings settings;
+    private final Connector connector;
+    private final InstantSource clock;
+    private final LoginNames names;
+    private final String[] attributes;
+    private final LDAPConnection connection;
+
+    Searches(LdapSettings settings, Connector connector, InstantSource clock) {
+        this.settings = settings;
+        this.connector = connector;
+        this.clock = clock;
+        this.names = new LoginNames(settings.userFilter());
+        this.attributes = Stream.concat(names.attributes(), Person.attributes())
+                .distinct()
+                .toArray(String[]::new);
+        this.connection = connector.openForSearches();
+    }
+
+    public String describeConnection() {
+        return connector.describe(connection);
+    }
+
+    public String describeUserSearch(String name) {
+        return userFilter(name) + " below " + settings.userBase().orElseThrow();
+    }
+
+    public Optional<String> describeGroupSearch(Person person) {
+        return settings.groupBase().map(bases -> groupFilter(person) + " below " + bases);
+    }
+
+    /** Returns everyone who matches a login name. */
+    public List<Person> findByName(String name) {
+        return search(LdapKey.USER_BASE, userFilter(name), MAX_PEOPLE, attributes).stream()
+                .map(entry -> Person.of(entry, names.read(entry, name).orElse(name), clock.instant()))
+                .toList();
+    }
+
+    /**
+     * Returns the person with a DN, if the user search finds that person.
+     *
+     * @param name the login name, if it is known, or an empty string
+     */
+    public Optional<Person> findByDn(String dn, String name) {
+        return read(dn).flatMap(entry -> confirm(entry, name));
+    }
+
+    /** Returns the person with a stored account, even after a change of the name or the DN. */
+    Optional<Person> findAgain(DirectoryAccount account) {
+        return findByName(account.name()).stream()
+                .filter(person -> person.subject().equals(account.subject()))
+                .findFirst()
+                .or(() -> Person.filterFor(account.subject()).stream()
+                        .flatMap(filter -> search(LdapKey.USER_BASE, filter, MAX_PEOPLE, attributes).stream())
+                        .flatMap(entry -> confirm(entry, account.name()).stream())
+                        .filter(person -> person.subject().equals(account.subject()))
+                        .findFirst());
+    }
+
+    /** Returns the canonical DN of an entry, if the entry exists and is below the base of users or of groups. */
+    public Optional<String> findDn(String dn) {
+        DN parsed = LdapSyntax.parseDn(dn);
+        return Stream.of(LdapKey.USER_BASE, LdapKey.GROUP_BASE)
+                        .flatMap(key -> bases(key).stream())
+                        .anyMatch(base -> base.isAncestorOf(parsed, true))
+                ? read(dn).map(entry -> LdapSyntax.canonicalDn(entry.getDN()))
+                : Optional.empty();
+    }
+
+    /** Returns the person with all groups. */
+    public DirectoryAccount readAccount(Person person) {
+        List<String> groups = search(
+                        LdapKey.GROUP_BASE,
+                        groupFilter(person),
+                        DirectoryAccount.MAX_GROUPS,
+                        SearchRequest.NO_ATTRIBUTES)
+                .stream()
+                .map(entry -> LdapSyntax.canonicalDn(entry.getDN()))
+                .toList();
+        return new DirectoryAccount(person.subject(), person.name(), person.dn(), groups, person.suspension());
+    }
+
+    /** Checks that the account for searches can see all bases. */
+    public void checkBases() {
+        for (LdapKey key : List.of(LdapKey.USER_BASE, LdapKey.GROUP_BASE)) {
+            search(key, Filter.createEqualityFilter("objectClass", "flare-probe"), 1, SearchRequest.NO_ATTRIBUTES);
+        }
+    }
+
+    @Override
+    public void close() {
+        connection.close();
+    }
+
+    /** Applies the user search to an entry that was found in another way, because its filter may exclude the entry. */
+    private Optional<Person> confirm(SearchResultEntry entry, String hint) {
+        DN dn = LdapSyntax.parseDn(entry.getDN());
+        return findByName(names.read(entry, hint).orElse(hint)).stream()
+                .filter(person -> LdapSyntax.parseDn(person.entryDn()).equals(dn))
+                .findFirst();
+    }
+
+    private Filter userFilter(String name) {
+        return LdapSyntax.filter(settings.userFilter(), name, "");
+    }
+
+    private Filter groupFilter(Person person) {
+        String template = settings.groupFilter().orElse(person.isInActiveDirectory() ? NESTED_MEMBER : ANY_MEMBER);
+        return LdapSyntax.filter(template, person.name(), person.entryDn());
+    }
+
+    private List<DN> bases(LdapKey key) {
+        return LdapSyntax.parseBases(
+                (key == LdapKey.USER_BASE ? settings.userBase() : settings.groupBase()).orElse(""));
+    }
+
+    private Optional<SearchResultEntry> read(String dn) {
+        try {
+            return connection.search(dn, SearchScope.BASE, ANY, attributes).getSearchEntries().stream()
+                    .findFirst();
+        } catch (LDAPException e) {
+            if (Set.of(ResultCode.NO_SUCH_OBJECT, ResultCode.REFERRAL, ResultCode.INVALID_DN_SYNTAX)
+                    .contains(e.getResultCode())) {
+                return Optional.empty();
+            }
+            throw DirectoryException.unavailable("Cannot read " + dn + ": " + Connector.describe(e));
+        }
+    }
+
+    /** Returns each entry once, even if the bases overlap. */
+    private Collection<SearchResultEntry> search(LdapKey key, Filter filter, int limit, String... wanted) {
+        Map<DN, SearchResultEntry> found = new LinkedHashMap<>();
+        for (DN base : bases(key)) {
+            SearchRequest request = new SearchRequest(base.toString(), SearchScope.SUB, filter, wanted);
+            request.setSizeLimit(limit);
+            try {
+                connection
+                        .search(request)
+                        .getSearchEntries()
+                        .forEach(entry -> found.put(LdapSyntax.parseDn(entry.getDN()), entry));
+            } catch (LDAPException e) {
+                throw translate(key, base, e);
+            }
+        }
+        return found.values();
+    }
+
+    private static DirectoryException translate(LdapKey key, DN base, LDAPException failure) {
+        String start = "Cannot search below " + base + ": " + Connector.describe(failure) + ". ";
+        if (failure.getResultCode().isClientSideResultCode()) {
+            return DirectoryException.unavailable(start + "Check the directory server and " + LdapKey.URL);
+        }
+        LdapKey filter = key == LdapKey.USER_BASE ? LdapKey.USER_FILTER : LdapKey.GROUP_FILTER;
+        String remedy = switch (failure.getResultCode().intValue()) {
+            case ResultCode.SIZE_LIMIT_EXCEEDED_INT_VALUE,
+                    ResultCode.TIME_LIMIT_EXCEEDED_INT_VALUE,
+                    ResultCode.ADMIN_LIMIT_EXCEEDED_INT_VALUE ->
+                "The result is incomplete. Narrow " + filter + ", or raise the directory's limit";
+            case ResultCode.NO_SUCH_OBJECT_INT_VALUE, ResultCode.REFERRAL_INT_VALUE ->
+                "Check " + key + ", and that " + LdapKey.BIND_DN + " may read it";
+            default -> "Check " + filter + ", and that " + LdapKey.BIND_DN + " may search";
+        };
+        return new DirectoryException(Kind.UNUSABLE, start + remedy);
+    }
+}

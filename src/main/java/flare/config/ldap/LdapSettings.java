@@ -1,0 +1,112 @@
+package flare.config.ldap;
+
+import flare.config.value.Secret;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The block {@code flare.ldap}. The constructor throws {@link IllegalArgumentException} with a message that starts with the
+ * invalid key. The LDAP library is optional, so it is used only if a directory is configured.
+ */
+public record LdapSettings(
+        @Secret List<String> url,
+        boolean insecure,
+        boolean skipVerify,
+        Optional<Path> caFile,
+        Optional<String> bindDn,
+        @Secret Optional<String> bindPassword,
+        Optional<Path> bindPasswordFile,
+        Optional<String> userBase,
+        String userFilter,
+        Optional<String> groupBase,
+        Optional<String> groupFilter,
+        Duration syncInterval) {
+
+    private static final Duration MAX_SYNC_INTERVAL = Duration.ofHours(24);
+
+    public LdapSettings {
+        url = List.copyOf(url);
+        if (url.isEmpty()) {
+            require(
+                    userBase.isEmpty() && bindDn.isEmpty(),
+                    "url is not set: expected the directory's address, such as ldaps://ldap.example.com");
+        } else {
+            url.forEach(LdapServer::parse);
+            require(
+                    userBase.isPresent(),
+                    "user-base is not set: expected the DN above all users, such as ou=people,dc=example,dc=com");
+            checkBases("user-base", userBase.orElseThrow());
+            groupBase.ifPresent(bases -> checkBases("group-base", bases));
+            require(
+                    userFilter.contains("%s") && !userFilter.contains("%d"),
+                    "user-filter must contain %s for the login name, as in (uid=%s), and must not contain %d");
+            checkFilter("user-filter", userFilter);
+            groupFilter.ifPresent(filter -> checkGroupFilter(filter, groupBase.isPresent()));
+            require(
+                    bindPassword.isEmpty() || bindPasswordFile.isEmpty(),
+                    "bind-password and bind-password-file are both set. Remove one.");
+            require(
+                    bindDn.isPresent() || (bindPassword.isEmpty() && bindPasswordFile.isEmpty()),
+                    "bind-dn is not set, but its password is. Set it to the account that searches the directory.");
+        }
+        require(
+                syncInterval.toMillis() >= 100 && syncInterval.compareTo(MAX_SYNC_INTERVAL) <= 0,
+                "sync-interval is not allowed: expected 100ms to 24h");
+    }
+
+    public boolean isOn() {
+        return !url.isEmpty();
+    }
+
+    public List<LdapServer> servers() {
+        return url.stream().map(LdapServer::parse).toList();
+    }
+
+    /** Returns the reason why others on the network could learn passwords, if they could. */
+    public Optional<String> exposure() {
+        if (insecure && servers().stream().anyMatch(server -> !server.isLdaps())) {
+            return Optional.of("Passwords go to the directory unencrypted, because " + LdapKey.INSECURE + " is on");
+        }
+        return Optional.of("The directory's certificate is not verified, because " + LdapKey.SKIP_VERIFY + " is on")
+                .filter(warning -> isOn() && skipVerify);
+    }
+
+    /** Omits the password. */
+    @Override
+    public String toString() {
+        return "LdapSettings[servers=" + servers() + ", bindDn=" + bindDn + "]";
+    }
+
+    private static void checkGroupFilter(String filter, boolean hasBase) {
+        require(hasBase, "group-base is not set, but group-filter is. Set it to the DN above all groups.");
+        // Otherwise, everyone would be a member of the same groups.
+        require(
+                filter.contains("%d") || filter.contains("%s"),
+                "group-filter must contain %d for the user's DN or %s for the login name, as in (member=%d)");
+        checkFilter("group-filter", filter);
+    }
+
+    private static void checkBases(String key, String bases) {
+        try {
+            require(!LdapSyntax.parseBases(bases).isEmpty(), "the list is empty");
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException(key + " is not allowed: " + e.getMessage(), e);
+        }
+    }
+
+    private static void checkFilter(String key, String filter) {
+        try {
+            LdapSyntax.filter(filter, "NAME", "cn=NAME");
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException(key + " is not a valid LDAP filter: " + e.getMessage(), e);
+        }
+    }
+
+    private static void require(boolean condition, String message) {
+        if (!condition) {
+            throw new IllegalArgumentException(message);
+        }
+    }
+}
