@@ -339,8 +339,13 @@ final class ServerProcess implements AutoCloseable {
 
     /** Returns the lines of the memory map for RocksDB's library. The JVM crashes if it cannot read a page of that file. */
     List<String> libraryMappings() throws IOException {
+        return mappings("librocksdb");
+    }
+
+    /** Returns the lines of the memory map that contain the text. */
+    List<String> mappings(String text) throws IOException {
         return Files.readAllLines(Path.of("/proc/" + pid() + "/maps")).stream()
-                .filter(mapping -> mapping.contains("librocksdb"))
+                .filter(mapping -> mapping.contains(text))
                 .toList();
     }
 

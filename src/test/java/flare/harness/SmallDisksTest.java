@@ -97,10 +97,22 @@ class SmallDisksTest {
         long wantedBytes = (MEBIBYTES / 20L + availableMebibytes / 2) << 20;
         await().atMost(LIMIT)
                 .untilAsserted(() -> assertThat(server.disks())
-                        .allSatisfy(disk ->
-                                assertThat(disk.toFile().getUsableSpace()).isGreaterThan(wantedBytes)));
+                        .allSatisfy(disk -> assertThat(disk.toFile().getUsableSpace())
+                                .as(() -> largeFiles(disk))
+                                .isGreaterThan(wantedBytes)));
         await().atMost(LIMIT).until(() -> client.put("again", new Body(0, INLINE_BYTES).bytes()) == 200);
         assertThat(server.log()).doesNotContain("No space left");
+    }
+
+    /** Includes mapped files, which keep their space after they are deleted. Snapshots share tables through hard links. */
+    private String largeFiles(Path disk) {
+        try {
+            String format = "%k KiB, inode %i: %p\\n";
+            return Programs.run("find", disk.toString(), "-ignore_readdir_race", "-size", "+64k", "-printf", format)
+                    + String.join("\n", server.mappings(disk.toString()));
+        } catch (IOException e) {
+            return e.toString();
+        }
     }
 
     /** Returns the number of keys used, which is zero if the first write is rejected. */

@@ -1,12 +1,15 @@
 package flare.metadata.files;
 
 import flare.metadata.rows.DamagedStateException;
+import flare.util.Hashes;
 import flare.util.io.DurableFiles;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.security.DigestInputStream;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
@@ -14,7 +17,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import org.apache.ratis.io.MD5Hash;
-import org.apache.ratis.util.MD5FileUtil;
 import org.jspecify.annotations.Nullable;
 
 /** The manifest of a snapshot's files, with sizes and digests. Uses MD5 because Ratis verifies transfers with it. */
@@ -54,7 +56,7 @@ public final class SnapshotDigests {
         for (Path file : DurableFiles.files(directory)) {
             String name = directory.relativize(file).toString();
             MD5Hash known = before.isPresent() ? knownDigest(file, name, before.get()) : null;
-            MD5Hash digest = known != null ? known : MD5FileUtil.computeMd5ForFile(file.toFile());
+            MD5Hash digest = known != null ? known : md5(file);
             if (known == null) {
                 fresh.add(name);
             }
@@ -117,11 +119,22 @@ public final class SnapshotDigests {
     long verify(Path directory, String name) throws IOException {
         Entry entry = Objects.requireNonNull(entries.get(name));
         Path file = directory.resolve(name);
-        MD5Hash found = MD5FileUtil.computeMd5ForFile(file.toFile());
+        MD5Hash found = md5(file);
         if (!found.equals(entry.md5)) {
             throw new DamagedStateException(file + ": expected digest " + entry.md5 + ", found " + found, null);
         }
         return entry.size;
+    }
+
+    /**
+     * Does not use Ratis's {@code MD5FileUtil}, which maps the file into memory. A mapped file keeps its disk space after
+     * it is deleted, until a garbage collection that an idle server may not run for a long time.
+     */
+    static MD5Hash md5(Path file) throws IOException {
+        try (DigestInputStream content = new DigestInputStream(Files.newInputStream(file), Hashes.md5())) {
+            content.transferTo(OutputStream.nullOutputStream());
+            return MD5Hash.newInstance(content.getMessageDigest().digest());
+        }
     }
 
     private static @Nullable MD5Hash knownDigest(Path file, String name, Snapshots.Snapshot before) throws IOException {

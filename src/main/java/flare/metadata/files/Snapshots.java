@@ -25,7 +25,6 @@ import org.apache.ratis.statemachine.SnapshotInfo;
 import org.apache.ratis.statemachine.SnapshotRetentionPolicy;
 import org.apache.ratis.statemachine.StateMachineStorage;
 import org.apache.ratis.statemachine.impl.FileListSnapshotInfo;
-import org.apache.ratis.util.MD5FileUtil;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -285,7 +284,7 @@ public final class Snapshots implements StateMachineStorage {
     private static SnapshotInfo info(Snapshot snapshot) throws IOException {
         Map<String, MD5Hash> digests = new HashMap<>(snapshot.digests().byName());
         Path list = snapshot.directory().resolve(SnapshotDigests.FILE);
-        digests.put(SnapshotDigests.FILE, MD5FileUtil.computeMd5ForFile(list.toFile()));
+        digests.put(SnapshotDigests.FILE, SnapshotDigests.md5(list));
         List<FileInfo> files = new ArrayList<>();
         digests.forEach(
                 (name, digest) -> files.add(new FileInfo(snapshot.directory().resolve(name), digest)));
