@@ -1,5 +1,6 @@
 """Gets the clients, by the ordinary package clients, into a cache directory: in the versions that versions.py pins, or the newest."""
 
+import contextlib
 import datetime
 import glob
 import json
@@ -20,9 +21,10 @@ CACHE = os.environ.get("FLARE_COMPAT_CACHE") or os.path.join(
 LIMIT_SECONDS = 900
 MIN_PYTHON = (3, 15)
 MIN_NODE = 26
+SERVICE_POLICY = "/usr/sbin/policy-rc.d"
 
 # One lock a kind of package: two installations at once would meet in the same directories.
-locks = {kind: threading.Lock() for kind in ("apt", "python", "conda", "maven", "npm", "go")}
+locks = {kind: threading.Lock() for kind in ("apt", "services", "python", "conda", "maven", "npm", "go")}
 updated = False
 newest = False
 
@@ -70,8 +72,26 @@ def apt(*programs):
 
 def apt_libraries(*packages):
     """Debian's packages that bring no program."""
-    query = ["dpkg-query", "-W", "-f", "${db:Status-Status}"]
-    install_missing([p for p in packages if subprocess.run([*query, p], capture_output=True).stdout != b"installed"])
+    install_missing([p for p in packages if not is_installed(p)])
+
+
+def apt_server(package: str, *services: str) -> None:
+    """Installs a Debian package, but does not let its system services start, either now or at the next boot."""
+    if is_installed(package):
+        return
+    with locks["services"], contextlib.ExitStack() as cleanup:
+        # An existing policy is the administrator's choice. Without root, the installation reports the problem.
+        with contextlib.suppress(FileExistsError, PermissionError), open(SERVICE_POLICY, "x") as policy:
+            cleanup.callback(os.remove, SERVICE_POLICY)
+            policy.write("#!/bin/sh\nexit 101\n")
+            os.chmod(SERVICE_POLICY, 0o755)
+        install_missing([package])
+    for service in services:
+        run(["update-rc.d", service, "disable"])
+
+
+def is_installed(package: str) -> bool:
+    return subprocess.run(["dpkg-query", "-W", "-f", "${db:Status-Status}", package], capture_output=True).stdout == b"installed"
 
 
 def install_missing(missing):
