@@ -297,7 +297,7 @@ class MinioTranslationTest {
             strings = {
                 "MINIO_KMS_KES_ENDPOINT",
                 "MINIO_KMS_SERVER",
-                "MINIO_IDENTITY_LDAP_SERVER_ADDR",
+                "MINIO_IDENTITY_PLUGIN_URL",
                 "MINIO_NOTIFY_MQTT_BROKER_A",
                 "MINIO_POLICY_PLUGIN_URL",
                 "MINIO_IAM_OPA_URL",
