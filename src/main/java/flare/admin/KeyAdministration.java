@@ -5,6 +5,7 @@ import flare.admin.doctor.Finding;
 import flare.admin.json.EncryptedKey;
 import flare.admin.json.EncryptionStatus;
 import flare.admin.json.NamedKeyList;
+import flare.admin.json.VaultAccess;
 import flare.http.token.ClusterSecret;
 import flare.metadata.Command.OpenSession;
 import flare.metadata.Metadata;
@@ -14,6 +15,7 @@ import flare.model.FlareException;
 import flare.model.encryption.NamedKey;
 import flare.object.EncryptionKeys;
 import flare.util.Stages;
+import java.net.URI;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -37,9 +39,13 @@ public final class KeyAdministration {
     public static final String STATUS = "/admin/encryption";
     public static final String FILE_KEY = STATUS + "/file-key";
     public static final String RESTORE = STATUS + "/restore";
+    public static final String MOVE = STATUS + "/move";
+    public static final String VAULT_ACCESS = STATUS + "/vault-access";
     public static final String KEYS = STATUS + "/keys";
 
     private static final Duration PEER_TIMEOUT = Duration.ofSeconds(3);
+    /** Longer than a call to Vault, so that a process that cannot reach Vault is not taken for stopped. */
+    private static final Duration VAULT_TIMEOUT = Duration.ofSeconds(8);
 
     private final EncryptionKeys keys;
     private final ClusterSecret secret;
@@ -69,6 +75,22 @@ public final class KeyAdministration {
 
     public CompletionStage<EncryptionStatus> rotate(boolean newFileKey) {
         return keys.rotate(newFileKey).thenApply(KeyAdministration::toJson);
+    }
+
+    /** @param place {@code vault} or {@code file} */
+    public CompletionStage<EncryptionStatus> move(String place) {
+        if (!place.equals("vault") && !place.equals("file")) {
+            throw new FlareException(
+                    Fault.INVALID_REQUEST, "Cannot move the key to '" + place + "': expected vault or file");
+        }
+        return keys.move(place.equals("vault")).thenApply(KeyAdministration::toJson);
+    }
+
+    /** Reports whether this process can decrypt a file key with Vault. The response never contains the key. */
+    public CompletionStage<VaultAccess> vaultAccess(String fingerprint, String ciphertext) {
+        return keys.acceptVaultKey(fingerprint, ciphertext)
+                .handle((accepted, failure) ->
+                        new VaultAccess(failure == null ? null : FlareException.rootMessage(failure)));
     }
 
     public EncryptionStatus restore() {
@@ -115,7 +137,11 @@ public final class KeyAdministration {
                 state.copies(),
                 state.staticKey().orElse(null),
                 state.shares().files(),
-                state.shares().losses());
+                state.shares().losses(),
+                state.vault()
+                        .map(vault -> new EncryptionStatus.Vault(
+                                vault.key(), vault.inUse(), vault.problem().orElse(null)))
+                        .orElse(null));
     }
 
     /**
@@ -165,6 +191,17 @@ public final class KeyAdministration {
             }
 
             @Override
+            public CompletionStage<Void> requireVaultAccess(String fingerprint, String ciphertext) {
+                String path = VAULT_ACCESS + "?fingerprint=" + fingerprint + "&ciphertext="
+                        + URLEncoder.encode(ciphertext, StandardCharsets.UTF_8);
+                return otherSessions(metadata)
+                        .thenCompose(sessions -> Stages.all(sessions.stream()
+                                .map(session -> requireAccess(calls, session, path))
+                                .toList()))
+                        .thenAccept(granted -> {});
+            }
+
+            @Override
             public CompletionStage<List<Map<String, Integer>>> shareLosses() {
                 return otherSessions(metadata).thenCompose(sessions -> {
                     // A process that has restarted still has its old session, and must be counted once.
@@ -188,6 +225,21 @@ public final class KeyAdministration {
                                 .toArray(CompletableFuture<?>[]::new)));
             }
         };
+    }
+
+    private static CompletionStage<Void> requireAccess(PeerCalls calls, Query.SessionInfo session, String path) {
+        URI url = session.url().orElseThrow();
+        return calls.call(url, UUID.fromString(session.process()), "GET", path, VAULT_TIMEOUT)
+                .thenApply(response -> PeerCalls.parse(response, VaultAccess.class, "a result"))
+                .exceptionally(unreachable -> new VaultAccess(null))
+                .thenAccept(access -> {
+                    if (access.problem() != null) {
+                        throw new FlareException(
+                                Fault.CONFLICT,
+                                "The key is unchanged, because the API node at " + url + " cannot use Vault: "
+                                        + access.problem());
+                    }
+                });
     }
 
     private static EncryptionStatus parse(byte[] status) {

@@ -45,6 +45,7 @@ public final class PeerCalls {
             "GET /admin/figures",
             "GET " + KeyAdministration.STATUS,
             "GET " + KeyAdministration.FILE_KEY,
+            "GET " + KeyAdministration.VAULT_ACCESS,
             "POST " + ClusterTrace.PEER_PATH,
             "POST " + LinkCheck.SAMPLE_PATH,
             "POST " + LinkCheck.MEASURE_PATH,

@@ -156,7 +156,7 @@ final class MetadataImportCommand implements Runnable {
             if (!imported.fileKeys().isEmpty()) {
                 out.println("keys      Encrypted objects need the key " + String.join(", ", imported.fileKeys())
                         + ". Copy the encryption-key file that contains it to " + directory
-                        + ", unless it is a static key or the disks still hold it or its shares");
+                        + ", unless it is a static key or in Vault, or the disks still hold it or its shares");
             }
             RecoverCommand.printMissingData(imported, out);
             RecoverCommand.printNextSteps(out);

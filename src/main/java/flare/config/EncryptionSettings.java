@@ -19,7 +19,8 @@ public record EncryptionSettings(
         boolean newBuckets,
         @Secret Optional<String> staticKey,
         @Secret Optional<Path> staticKeyFile,
-        boolean automatic) {
+        boolean automatic,
+        VaultSettings vault) {
 
     public static final String FILE = "encryption-key";
     public static final String SHARE_FILE = FILE + ".share";

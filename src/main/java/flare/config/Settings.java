@@ -72,6 +72,7 @@ public record Settings(
                     + " domain of their own, such as web.example.com.");
         }
         if (encryption.automatic()
+                && encryption.vault().address().isEmpty()
                 && encryption.staticKey().isEmpty()
                 && encryption.staticKeyFile().isEmpty()
                 && (config.hasPath("flare.encryption.static-key")

@@ -22,7 +22,7 @@ import java.util.stream.Collectors;
  * Level 12 adds the source of a login, the records of withdrawn grants and removed users, and key serial numbers.
  * It also adds SSE-KMS, renames, sequencers that follow the time, buckets that drop leading slashes, conditional changes of rules,
  * source stamps on delete markers, bucket history and forks. Level 13 adds the gaps in the log time, the grants of
- * declarations, the rules and checks of restores, lifecycle rules that keep more than 100 versions, and key shares.
+ * declarations, the rules and checks of restores, lifecycle rules that keep more than 100 versions, key shares and keys in Vault.
  * It also adds announced version ids, conditional changes of settings, earlier notification rules, targets for root's buckets,
  * the settings of deleted buckets, the authors of changes in a history, the removal of unreadable objects, whole-store backups,
  * users from LDAP, and the condition keys {@code flare:AllowedByUserPolicy} and {@code ldap:}.
@@ -94,6 +94,9 @@ public final class FeatureLevel {
 
     /** The level from which the disks may hold shares in place of the encryption key. */
     public static final int KEY_SHARES = 13;
+
+    /** The level from which Vault may wrap the file key. */
+    public static final int VAULT = 13;
 
     /** The level from which a lifecycle rule can keep more versions than S3 allows. */
     public static final int MANY_KEPT_VERSIONS = 13;

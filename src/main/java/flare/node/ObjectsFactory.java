@@ -22,6 +22,8 @@ import flare.util.io.DiskSet;
 import flare.util.memory.MemoryBudget;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.pekko.actor.Cancellable;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.DispatcherSelector;
@@ -36,6 +38,7 @@ final class ObjectsFactory {
     private static final Duration KEYS_LIMIT = Duration.ofSeconds(10);
     private static final Duration KEYS_PERIOD = Duration.ofMinutes(1);
     private static final Duration PROTECTION_PERIOD = Duration.ofSeconds(5);
+    private static final Duration VAULT_PERIOD = Duration.ofSeconds(1);
     private static final Duration KEY_FILE_PERIOD = Duration.ofSeconds(1);
 
     private final ActorSystem<?> system;
@@ -92,6 +95,12 @@ final class ObjectsFactory {
                                         metadata.status().peer()),
                                 secret.secret()),
                         staticKeys,
+                        settings.encryption()
+                                .vault()
+                                .address()
+                                .map(address -> new EncryptionSource.Vault(
+                                        settings.encryption().vault(),
+                                        system.dispatchers().lookup(DispatcherSelector.blocking()))),
                         settings.encryption().automatic()),
                 metrics.registry(),
                 System::nanoTime,
@@ -101,7 +110,9 @@ final class ObjectsFactory {
     /** Loads key changes that happened while this process was down, and keeps checking for new ones. */
     void watchKeys(EncryptionKeys keys) {
         Await.done("Loading the encryption keys", keys.state().handle((state, failure) -> true), KEYS_LIMIT);
-        if (settings.raft().peers().isEmpty() || keys.known().missing().isEmpty()) {
+        if (settings.raft().peers().isEmpty()
+                || keys.known().missing().isEmpty()
+                || keys.known().vault().filter(EncryptionKeys.Vault::inUse).isPresent()) {
             logKeyFailures(keys);
         } else {
             // The other machines may still be starting, so give the periodic check time to fetch the key.
@@ -124,11 +135,37 @@ final class ObjectsFactory {
                 () -> keys.state().exceptionally(unread -> keys.known()));
         shutdown.repeat("encryption key shares", system, Duration.ZERO, PROTECTION_PERIOD, keys::reviewProtection);
         shutdown.repeat("encryption key file", system, KEY_FILE_PERIOD, KEY_FILE_PERIOD, keys::checkFile);
+        watchVault(keys);
         metrics.gauge(
                 "flare.encryption.keys.memory.only",
                 "Number of encryption keys that are in memory but not in the key file, and that a restart "
                         + "would lose",
                 () -> keys.known().memoryOnly().size());
+    }
+
+    private void watchVault(EncryptionKeys keys) {
+        AtomicBoolean running = new AtomicBoolean();
+        shutdown.repeat("Vault", system, Duration.ZERO, VAULT_PERIOD, () -> {
+            if (running.compareAndSet(false, true)) {
+                CompletableFuture.completedStage(keys)
+                        .thenCompose(EncryptionKeys::reviewVault)
+                        .whenComplete((done, failure) -> {
+                            running.set(false);
+                            if (failure != null) {
+                                LOG.debug("Cannot review the keys in Vault", failure);
+                            }
+                        });
+            }
+        });
+        metrics.gauge(
+                "flare.encryption.vault.failing",
+                "1 if the last call to Vault failed, so that encrypted objects are locked, or would be after a restart",
+                () -> keys.known()
+                                .vault()
+                                .flatMap(EncryptionKeys.Vault::problem)
+                                .isPresent()
+                        ? 1
+                        : 0);
     }
 
     private static void logKeyFailures(EncryptionKeys keys) {

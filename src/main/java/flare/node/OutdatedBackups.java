@@ -8,8 +8,10 @@ import flare.metadata.RecodeProgress;
 import flare.metadata.WorkerCursor;
 import flare.metadata.backup.BackupSchedule;
 import flare.metadata.codec.EntryCodec;
+import flare.model.encryption.MasterKey;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -19,6 +21,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Replaces this process's newest backup when the data of live objects is no longer where that backup records it: after
  * a recode, after the moves that follow a change of the nodes, and after the store was put back from an older copy.
+ * It is also replaced after a move to Vault, which deletes the key that the backup needs.
  * A backup after a recode also releases the replaced
  * blobs (invariant E15). All work runs on the thread of the schedule.
  */
@@ -35,6 +38,8 @@ final class OutdatedBackups {
     private final ScheduledExecutorService thread;
     private final Runnable wake;
     private boolean sawMoves;
+    /** The retired file keys that the newest backup is known not to need. */
+    private Set<String> coveredKeys = Set.of();
 
     /** @param isScheduled false if the store makes no periodic backups */
     OutdatedBackups(
@@ -62,7 +67,7 @@ final class OutdatedBackups {
         long startNanos = System.nanoTime();
         boolean succeeded;
         try {
-            succeeded = coverRollback() && coverRecode() && coverMoves();
+            succeeded = coverRollback() && coverVault() && coverRecode() && coverMoves();
         } catch (RuntimeException e) {
             LOG.debug("Cannot check whether the newest backup is outdated", e);
             succeeded = false;
@@ -88,6 +93,20 @@ final class OutdatedBackups {
     private boolean isAheadOfStore() {
         // The applied index may be published shortly after the state that this process has exported.
         return schedule.newestLogIndex() > Math.max(metadata.appliedIndex(), schedule.writtenLogIndex());
+    }
+
+    /** Returns false if a backup has failed. */
+    private boolean coverVault() {
+        if (!isScheduled || schedule.state().newest().isEmpty()) {
+            return true;
+        }
+        Query.MasterKeys keys = metadata.readLocal(new Query.GetMasterKeys());
+        Set<String> retired = MasterKey.retiredFileKeys(keys.keys());
+        if (!retired.isEmpty() && !retired.equals(coveredKeys) && !contains(keys.revision()) && !backUp()) {
+            return false;
+        }
+        coveredKeys = retired;
+        return true;
     }
 
     /** Returns false if a backup has failed. */

@@ -24,6 +24,7 @@ public interface EncryptionKeys {
      * @param copyProblems a reason for each healthy disk whose copy is incomplete or cannot be read
      * @param staticKey the fingerprint of the static key. With such a key, {@code copies} lists every key file.
      * @param shares the shares of the keys on the disks in {@code flare.disks}
+     * @param vault present if Vault is configured or needed. While it is in use, {@code copies} lists every key file.
      */
     record State(
             List<MasterKey> keys,
@@ -35,7 +36,8 @@ public interface EncryptionKeys {
             List<String> copies,
             List<String> copyProblems,
             Optional<String> staticKey,
-            Shares shares) {
+            Shares shares,
+            Optional<Vault> vault) {
         public State {
             keys = List.copyOf(keys);
             missing = List.copyOf(missing);
@@ -49,6 +51,13 @@ public interface EncryptionKeys {
     record Shares(List<String> files, Map<String, Integer> losses) {
         public static final Shares NONE = new Shares(List.of(), Map.of());
     }
+
+    /**
+     * @param key a description of the transit key
+     * @param inUse true if the current file key is in Vault, or the first one will be
+     * @param problem the reason why the last call to Vault failed
+     */
+    record Vault(String key, boolean inUse, Optional<String> problem) {}
 
     /** Returns the cached state, without reading the file or contacting other processes. */
     State known();
@@ -68,6 +77,23 @@ public interface EncryptionKeys {
      */
     CompletionStage<?> reviewProtection();
 
+    /**
+     * Asks Vault for its keys again if that is due, and forgets those that it refuses. Also creates the first key of a
+     * store that has Vault settings. This method should be called periodically, and never concurrently.
+     */
+    CompletionStage<?> reviewVault();
+
+    /** Fails unless this process can decrypt a new file key with Vault. */
+    CompletionStage<Void> acceptVaultKey(String fingerprint, String ciphertext);
+
+    /**
+     * Rewraps all master keys with a new file key, in one metadata command. After a move to Vault, each process deletes
+     * its key files.
+     *
+     * @param toVault false for a key file or the static key
+     */
+    CompletionStage<State> move(boolean toVault);
+
     /** Writes the keys that are only in memory back to the key file, or throws {@link flare.model.FlareException}. */
     State restoreFile();
 
@@ -75,7 +101,7 @@ public interface EncryptionKeys {
      * Creates a new master key for new objects. Existing objects are unchanged and stay readable.
      *
      * @param newFileKey true to also create a new file key and rewrap all master keys with it. Use this if the old file
-     *     key was leaked or lost. If there is a static key, it becomes the new file key.
+     *     key was leaked or lost. A key in Vault is replaced there. Otherwise, a static key becomes the new file key.
      */
     CompletionStage<State> rotate(boolean newFileKey);
 
@@ -99,6 +125,9 @@ public interface EncryptionKeys {
 
         /** Fails with CONFLICT if the static key of a reachable process has another fingerprint, or only one side has a key. */
         CompletionStage<Void> requireSameStaticKey(Optional<String> fingerprint);
+
+        /** Fails with CONFLICT if a reachable process cannot decrypt a new file key with Vault. */
+        CompletionStage<Void> requireVaultAccess(String fingerprint, String ciphertext);
 
         /**
          * Returns, for each other process, the number of disk failures that destroy its shares of each key. The map of

@@ -1,9 +1,11 @@
 package flare.object;
 
+import flare.config.VaultSettings;
 import flare.util.io.DiskSet;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.Executor;
 
 /**
  * The locations from which this process gets the key that unwraps the master keys.
@@ -23,7 +25,12 @@ public record EncryptionSource(
         Optional<DiskSet> disks,
         EncryptionKeys.Peers peers,
         Optional<StaticKeys> staticKeys,
+        Optional<Vault> vault,
         boolean automatic) {
+
+    /** @param blocking runs the calls to Vault */
+    public record Vault(VaultSettings settings, Executor blocking) {}
+
     public EncryptionSource {
         chunks = List.copyOf(chunks);
     }

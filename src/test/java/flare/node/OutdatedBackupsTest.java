@@ -16,6 +16,9 @@ import flare.metadata.backup.BackupHeader;
 import flare.metadata.backup.BackupSchedule;
 import flare.metadata.backup.BackupSource;
 import flare.metadata.state.StoredMetadata;
+import flare.model.encryption.MasterKey;
+import flare.model.encryption.VaultWrapping;
+import flare.model.encryption.WrappedKey;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -83,6 +86,26 @@ class OutdatedBackupsTest {
 
         await().until(() -> !needsOldBlobs());
         assertThat(schedule.newestLogIndex()).isEqualTo(logIndex);
+    }
+
+    @Test
+    void replacesABackupWhoseKeyTheMoveToVaultHasDeleted() {
+        logIndex = 1;
+        BackupSchedule schedule = start();
+        await().until(() -> schedule.newestLogIndex() == 1);
+        MasterKey key = new MasterKey(
+                "m",
+                "new",
+                "0".repeat(2 * WrappedKey.BYTES),
+                now,
+                MasterKey.UNNAMED,
+                Optional.of(new VaultWrapping("vault:v1:text", List.of("old"))));
+
+        now = now.plusSeconds(60);
+        logIndex = ABANDONED_INDEX;
+        stored.execute(new Command.SetMasterKeys(List.of(key), 0));
+
+        await().until(() -> schedule.newestLogIndex() == ABANDONED_INDEX);
     }
 
     private boolean needsOldBlobs() {

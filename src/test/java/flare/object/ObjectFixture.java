@@ -203,6 +203,7 @@ public final class ObjectFixture implements AutoCloseable {
                         Optional.empty(),
                         FakeKeyPeers.NONE,
                         Optional.empty(),
+                        Optional.empty(),
                         false),
                 meters,
                 () -> System.nanoTime() + skippedNanos.get(),

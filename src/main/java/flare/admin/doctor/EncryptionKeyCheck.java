@@ -2,6 +2,7 @@ package flare.admin.doctor;
 
 import flare.object.EncryptionKeys;
 import flare.object.EncryptionKeys.State;
+import flare.object.EncryptionKeys.Vault;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -9,7 +10,7 @@ import java.util.Optional;
 /** Checks that this process has the encryption key file, and that the file is not on a disk with encrypted data. */
 public final class EncryptionKeyCheck {
 
-    private static final String NAME = "encryption key";
+    static final String NAME = "encryption key";
 
     private EncryptionKeyCheck() {}
 
@@ -21,6 +22,22 @@ public final class EncryptionKeyCheck {
      * Returns the findings for the state of the keys. Before any key exists, only checks that the key file is usable.
      */
     public static List<Finding> of(State state) {
+        Optional<Vault> vault = state.vault();
+        Optional<Finding> locked = VaultCheck.findLocked(state);
+        if (locked.isPresent()) {
+            return List.of(locked.get());
+        }
+        if (vault.filter(Vault::inUse).isPresent() && state.missing().isEmpty()) {
+            return VaultCheck.ofStoreInVault(state, vault.get());
+        }
+        List<Finding> findings = new ArrayList<>(ofLocalKey(state));
+        vault.filter(configured -> !configured.inUse())
+                .map(VaultCheck::ofKeyOutside)
+                .ifPresent(findings::add);
+        return findings;
+    }
+
+    private static List<Finding> ofLocalKey(State state) {
         if (state.keys().isEmpty()) {
             return state.fileProblem().stream()
                     .filter(problem -> state.staticKey().isEmpty())
@@ -71,6 +88,10 @@ public final class EncryptionKeyCheck {
 
     /** Returns a finding if this process lacks an encryption key. */
     public static Optional<Finding> findMissingKey(State state) {
+        return VaultCheck.findLocked(state).or(() -> findMissingLocalKey(state));
+    }
+
+    private static Optional<Finding> findMissingLocalKey(State state) {
         List<String> lost = state.missing().stream()
                 .filter(key -> !state.memoryOnly().contains(key))
                 .toList();

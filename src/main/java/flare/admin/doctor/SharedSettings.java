@@ -3,6 +3,7 @@ package flare.admin.doctor;
 import flare.config.MinioBehavior;
 import flare.config.S3Settings;
 import flare.config.Settings;
+import flare.config.VaultSettings;
 import flare.config.ldap.LdapSettings;
 import flare.config.oidc.ProviderSettings;
 import flare.http.token.ClusterSecret;
@@ -68,6 +69,8 @@ public final class SharedSettings {
                 .staticKey()
                 .ifPresent(keys ->
                         values.put("flare.encryption.static-key", keys.strip().split("[,\\s]", 2)[0]));
+        VaultSettings vault = settings.encryption().vault();
+        vault.address().ifPresent(address -> values.put("flare.encryption.vault.key", vault.keyPath()));
         values.put("flare.write-quorum", settings.object().writeQuorum());
         values.put("flare.etag", settings.object().etag());
         values.put("flare.max-object-size", settings.object().maxObjectSize().bytes());

@@ -27,6 +27,12 @@ final class EncryptionRoutes extends AdminRoutes {
                         query -> keys.rotate(query.allowOnly("new-file-key").getBoolean("new-file-key"))),
                 postJson(KeyAdministration.RESTORE, () -> CompletableFuture.supplyAsync(keys::restore, blocking)),
                 getJson(KeyAdministration.FILE_KEY, this::fileKey),
+                postJson(
+                        KeyAdministration.MOVE,
+                        query -> keys.move(query.allowOnly("to").require("to"))),
+                getJson(
+                        KeyAdministration.VAULT_ACCESS,
+                        query -> keys.vaultAccess(query.require("fingerprint"), query.require("ciphertext"))),
                 getJson(KeyAdministration.KEYS, keys::listNamed),
                 change(NamedKey.Action.CREATE),
                 change(NamedKey.Action.ROTATE),

@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param staticKey the fingerprint of this process's static key; omitted if there is none
  * @param shares the files with key shares on the disks; omitted if there are none
  * @param shareLosses for each key, the lowest number of disk failures that leaves this process too few shares
+ * @param vault omitted unless Vault is configured or needed
  */
 public record EncryptionStatus(
         List<Key> masterKeys,
@@ -25,7 +26,20 @@ public record EncryptionStatus(
         @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> copies,
         @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String staticKey,
         @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> shares,
-        @JsonInclude(JsonInclude.Include.NON_EMPTY) Map<String, Integer> shareLosses) {
+        @JsonInclude(JsonInclude.Include.NON_EMPTY) Map<String, Integer> shareLosses,
+        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Vault vault) {
+
+    /**
+     * @param key a description of the transit key
+     * @param inUse true if the current file key is in Vault, or the first one will be
+     * @param problem the reason why the last call to Vault failed
+     */
+    public record Vault(
+            String key,
+            boolean inUse,
+
+            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
+            String problem) {}
 
     /**
      * @param openedBy the fingerprint of the key in the key file that decrypts this master key

@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 public final class BackupLines {
 
     static final String STATIC_KEY =
-            "Encrypted objects need a key that is not in the backup, such as the static key. Keep that key too.";
+            "Encrypted objects need a key that is not in the backup, such as the static key or the transit key in Vault. Keep that key too.";
 
     private BackupLines() {}
 

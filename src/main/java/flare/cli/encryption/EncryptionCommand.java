@@ -12,6 +12,7 @@ import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
 
 @Command(
         name = "encryption",
@@ -23,17 +24,18 @@ import picocli.CommandLine.Option;
             "  flare encryption key list      Show the named keys for SSE-KMS",
             "  flare encryption export-key    Write the key to a file, as a backup",
             "  flare encryption rotate-key    Use a new master key for new objects",
+            "  flare encryption move-key      Move the key to Vault, or back to a file",
             "  flare encryption restore-key   Restore a lost key file from server memory"
         })
 public final class EncryptionCommand extends CommandGroup {
 
-    @Command(
-            name = "status",
-            description = "Show the master keys. Exit with status 1 if a key is missing from the server's key file.")
+    @Command(name = "status", description = "Show the master keys. Exit with status 1 if the server lacks a key.")
     int status(@Mixin AdminConnection server) {
         EncryptionStatus status =
                 server.get(KeyAdministration.STATUS, EncryptionStatus.class, EncryptionCommand::print);
-        return status.missing().isEmpty() ? 0 : ExitCode.FAILURE;
+        return status.missing().isEmpty() && !(status.masterKeys().isEmpty() && hasVaultProblem(status))
+                ? 0
+                : ExitCode.FAILURE;
     }
 
     @Command(
@@ -49,20 +51,46 @@ public final class EncryptionCommand extends CommandGroup {
                             description = "Also add a new key to each encryption-key file, and re-encrypt all "
                                     + "master keys with that key. Use this if the file was exposed or all "
                                     + "copies of it are lost. If the server has a static key, that key "
-                                    + "is used instead.")
+                                    + "is used instead. A key in Vault is replaced in Vault.")
                     boolean newFileKey) {
         EncryptionStatus status = server.post(
                 KeyAdministration.STATUS + "/rotate" + (newFileKey ? "?new-file-key=true" : ""),
                 EncryptionStatus.class,
                 (rotated, out) -> {
                     print(rotated, out);
-                    if (newFileKey && rotated.staticKey() == null) {
+                    if (newFileKey && rotated.staticKey() == null && !isInVault(rotated)) {
                         out.println(
                                 "Earlier copies of the key no longer open this store. Make a new copy now, and keep the earlier one for older metadata backups.");
                     }
                 });
         // A script that replaces a static key must not go on to discard the old one.
-        return status.staticKey() == null || status.missing().isEmpty() ? 0 : ExitCode.FAILURE;
+        return (status.staticKey() == null && !isInVault(status))
+                        || status.missing().isEmpty()
+                ? 0
+                : ExitCode.FAILURE;
+    }
+
+    @Command(
+            name = "move-key",
+            description = {
+                "Move the file key to Vault, or back. No data is rewritten.",
+                "The move to Vault deletes the key files and shares on all machines. Run export-key first, because earlier metadata backups need them."
+            })
+    int move(
+            @Mixin AdminConnection server,
+            @Parameters(
+                            paramLabel = "vault|file",
+                            description = "The new place. With a static key, file means that key.")
+                    String place) {
+        EncryptionStatus status = server.post(
+                KeyAdministration.MOVE + "?to=" + Text.encoded(place), EncryptionStatus.class, (moved, out) -> {
+                    print(moved, out);
+                    if (isInVault(moved)) {
+                        out.println(
+                                "Earlier metadata backups need the earlier key. Make a new one with 'flare metadata export'.");
+                    }
+                });
+        return status.missing().isEmpty() ? 0 : ExitCode.FAILURE;
     }
 
     @Command(
@@ -79,9 +107,18 @@ public final class EncryptionCommand extends CommandGroup {
         return status.missing().isEmpty() ? 0 : ExitCode.FAILURE;
     }
 
+    private static boolean isInVault(EncryptionStatus status) {
+        return status.vault() != null && status.vault().inUse();
+    }
+
+    private static boolean hasVaultProblem(EncryptionStatus status) {
+        return status.vault() != null && status.vault().problem() != null;
+    }
+
     private static void print(EncryptionStatus status, PrintWriter out) {
         if (status.masterKeys().isEmpty()) {
             out.println("No keys exist yet. They are created when the first object is encrypted.");
+            printVault(status, out);
             return;
         }
         List<List<String>> rows = new ArrayList<>();
@@ -96,6 +133,10 @@ public final class EncryptionCommand extends CommandGroup {
         }
         Text.table(out, List.of("MASTER KEY", "CREATED", "FILE KEY", "USED FOR"), rows);
         out.println();
+        printVault(status, out);
+        if (isInVault(status) && (status.missing().isEmpty() || hasVaultProblem(status))) {
+            return;
+        }
         if (!status.memoryOnly().isEmpty()) {
             out.println("The key " + String.join(", ", status.memoryOnly()) + " is only in memory, not in "
                     + status.file() + ". Do not restart this process.");
@@ -131,5 +172,24 @@ public final class EncryptionCommand extends CommandGroup {
                 status.shares().isEmpty()
                         ? "Keep a copy of the key file in a safe place. Without it, encrypted objects are lost."
                         : "Back up the key with 'flare encryption export-key'. Without it, encrypted objects are lost.");
+    }
+
+    private static void printVault(EncryptionStatus status, PrintWriter out) {
+        EncryptionStatus.Vault vault = status.vault();
+        if (vault == null) {
+            return;
+        }
+        if (!vault.inUse()) {
+            out.println("Vault is configured, but not used. 'flare encryption move-key vault' moves the key there.");
+            return;
+        }
+        out.println("Vault wraps the file key with " + vault.key() + ".");
+        out.println(
+                vault.problem() == null
+                        ? "Back up Vault. Without that transit key, encrypted objects are lost."
+                        : "Vault is unavailable: " + vault.problem());
+        if (!status.copies().isEmpty()) {
+            out.println("Key files remain: " + String.join(", ", status.copies()));
+        }
     }
 }

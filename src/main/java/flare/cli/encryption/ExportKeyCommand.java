@@ -73,8 +73,9 @@ final class ExportKeyCommand implements Runnable {
             reportGap("found no key in the server's key file " + missing, "Mount its disk, or make it readable");
         }
         if (export.fingerprints().isEmpty()) {
-            throw failure("found no key in " + String.join(" ", directories) + ". 'flare encryption status' shows"
-                    + " whether the server has one, and where it is");
+            throw failure(
+                    "found no key in " + String.join(" ", directories) + ". 'flare encryption status' shows"
+                            + " whether the server has one, and where it is. A static key or a key in Vault cannot be exported");
         }
         write(export.keyFile());
         err.println("Exported the key " + String.join(", ", export.fingerprints())

@@ -21,7 +21,11 @@ public final class IgnoredProtections {
             new Protection(
                     "MINIO_KMS_(?!AUTO_ENCRYPTION$|SERVICE_|PORT$|PORT_).*",
                     "FLARE_STATIC_KEY",
-                    List.of("encryption.static-key", "encryption.static-key-file", "encryption.key-file")),
+                    List.of(
+                            "encryption.static-key",
+                            "encryption.static-key-file",
+                            "encryption.key-file",
+                            "encryption.vault.address")),
             new Protection(
                     "MINIO_AUDIT_[A-Z]+_ENABLE(_.*)?",
                     "FLARE_AUDIT_WEBHOOK_URL",

@@ -60,7 +60,7 @@ public final class MinioEnvironment {
     private static final List<Map.Entry<String, String>> UNSUPPORTED = List.of(
             Map.entry(
                     "MINIO_KMS_(?!(SECRET_KEY|SECRET_KEY_FILE|AUTO_ENCRYPTION)$).*",
-                    "Flare uses no external key service. Set MINIO_KMS_SECRET_KEY instead (docs/encryption.md)"),
+                    "Flare uses no external key service of MinIO. Use Vault (docs/vault.md) or MINIO_KMS_SECRET_KEY instead"),
             Map.entry(
                     "MINIO_IDENTITY_(?!LDAP_).*",
                     "Flare has its own settings for OpenID Connect (docs/sso.md), and supports no identity plugins"),

@@ -6,9 +6,11 @@ import flare.metadata.wire.WrappedKeyValue;
 import flare.model.encryption.KmsKey;
 import flare.model.encryption.MasterKey;
 import flare.model.encryption.Salt;
+import flare.model.encryption.VaultWrapping;
 import flare.model.encryption.WrappedKey;
 import java.time.Instant;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Optional;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 
@@ -45,6 +47,8 @@ public final class KeyCodec {
                 .setName(key.name())
                 .setFileKey(key.fileKey())
                 .setWrapped(ByteString.copyFrom(HEX.parseHex(key.wrapped())))
+                .setVaultCiphertext(key.vault().map(VaultWrapping::ciphertext).orElse(""))
+                .addAllRetiredFileKeys(key.vault().map(VaultWrapping::retired).orElse(List.of()))
                 .setCreatedMillis(key.created().toEpochMilli())
                 .build();
     }
@@ -55,7 +59,10 @@ public final class KeyCodec {
                 key.getFileKey(),
                 HEX.formatHex(key.getWrapped().toByteArray()),
                 Instant.ofEpochMilli(key.getCreatedMillis()),
-                key.getName());
+                key.getName(),
+                key.getVaultCiphertext().isEmpty()
+                        ? Optional.empty()
+                        : Optional.of(new VaultWrapping(key.getVaultCiphertext(), key.getRetiredFileKeysList())));
     }
 
     public static UuidValue encode(Salt salt) {

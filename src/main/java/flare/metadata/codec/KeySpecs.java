@@ -1,6 +1,7 @@
 package flare.metadata.codec;
 
 import flare.metadata.Command;
+import flare.metadata.FeatureLevel;
 import flare.metadata.wire.Operation;
 import flare.model.FlareException;
 import flare.model.encryption.KmsKey;
@@ -12,6 +13,9 @@ final class KeySpecs {
 
     static final List<CommandSpec<?, ?>> ALL = List.of(
             CommandSpec.of(Command.SetMasterKeys.class, Operation::getSetMasterKeys)
+                    .since(set -> set.keys().stream().anyMatch(MasterKey::isInVault)
+                            ? FeatureLevel.VAULT
+                            : FeatureLevel.BASELINE)
                     .checked(KeySpecs::check),
             CommandSpec.of(Command.EnableNamedKey.class, Operation::getEnableNamedKey)
                     .checked(enable -> FlareException.validated(() -> KmsKey.requireName(enable.name()))));

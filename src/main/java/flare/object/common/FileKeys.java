@@ -7,16 +7,19 @@ import flare.metadata.FeatureLevel;
 import flare.model.Fault;
 import flare.model.FlareException;
 import flare.model.encryption.MasterKey;
+import flare.model.encryption.VaultWrapping;
 import flare.model.layout.Coding;
 import flare.object.EncryptionKeys.Peers;
 import flare.object.EncryptionKeys.Shares;
 import flare.object.EncryptionKeys.State;
 import flare.object.EncryptionSource;
 import flare.object.StaticKeys;
+import flare.object.crypto.FileKey;
 import flare.object.crypto.KeyCopies;
 import flare.object.crypto.KeyFile;
 import flare.object.crypto.KeyProtection;
 import flare.object.crypto.KeyStorage;
+import flare.object.crypto.RetiredKeyFiles;
 import flare.object.crypto.SecretKey256;
 import flare.util.io.DiskCopies;
 import flare.util.io.DiskSet;
@@ -34,6 +37,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -42,13 +46,16 @@ import org.slf4j.LoggerFactory;
  * The file keys, which unwrap the master keys. They are loaded from this process's key file or fetched from another
  * process. This class also tracks which of them a restart would lose. Thread-safe.
  *
- * <p>A static key is never passed to {@link KeyStorage}, which is the only way to a disk or to another process.
+ * <p>A static key or a key from Vault is never passed to {@link KeyStorage}, which is the only way to a disk or to
+ * another process.
  */
 final class FileKeys {
 
     private static final Logger LOG = LoggerFactory.getLogger(FileKeys.class);
 
-    private final KeyStorage file;
+    private final Supplier<KeyStorage> newStorage;
+    private final RetiredKeyFiles retiredFiles;
+    private final VaultKeys vault;
     private final Optional<StaticKeys> staticKeys;
     private final List<Path> chunks;
     private final Optional<DiskSet> disks;
@@ -59,17 +66,26 @@ final class FileKeys {
     /** Fingerprints of the keys in memory. This set can be read even while {@link #file} is blocked on disk I/O. */
     private final Set<String> inMemory = ConcurrentHashMap.newKeySet();
 
+    /** Replaced after a move to Vault, so that it cannot write the retired keys back from memory. */
+    private volatile KeyStorage file;
+
+    private volatile Optional<KeyProtection> protection = Optional.empty();
+    private volatile List<String> leftovers = List.of();
+    private Set<String> retired = Set.of();
     private volatile List<Path> unusedCopies = List.of();
     private volatile List<Map<String, Integer>> otherMachines = List.of();
     private List<String> lastLogged = List.of();
 
-    FileKeys(EncryptionSource source, SecureRandom random) {
+    FileKeys(EncryptionSource source, VaultKeys vault, SecureRandom random) {
         Optional<DiskCopies> copies = source.disks().map(set -> new DiskCopies(set, EncryptionSettings.FILE));
         Optional<DiskCopies> shares = source.disks().map(set -> new DiskCopies(set, EncryptionSettings.SHARE_FILE));
         boolean elsewhere = source.marker().isPresent();
-        this.file = copies.isPresent() && !elsewhere
+        this.newStorage = () -> copies.isPresent() && !elsewhere
                 ? new KeyCopies(copies.get(), shares.orElseThrow(), source.keyFile(), random)
                 : new KeyFile(source.keyFile(), source.marker(), source.disks(), random);
+        this.file = newStorage.get();
+        this.retiredFiles = new RetiredKeyFiles(source.keyFile(), source.marker(), source.disks());
+        this.vault = vault;
         this.unused =
                 elsewhere ? Stream.concat(copies.stream(), shares.stream()).toList() : List.of();
         this.staticKeys = source.staticKeys();
@@ -86,6 +102,7 @@ final class FileKeys {
                 cluster.featureLevel() >= FeatureLevel.KEY_SHARES,
                 Math.max(settings.wantedCopies() - 1, parity),
                 otherMachines);
+        protection = Optional.of(next);
         file.setProtection(next);
         return next;
     }
@@ -116,13 +133,23 @@ final class FileKeys {
         return staticKeys.flatMap(keys -> keys.find(fingerprint));
     }
 
-    Optional<SecretKey256> findAny(String fingerprint) {
-        return findStatic(fingerprint).or(() -> find(fingerprint));
+    /** Returns the file key of a master key, if this process has it. */
+    Optional<FileKey> findFor(MasterKey key) {
+        String fingerprint = key.fileKey();
+        Optional<SecretKey256> secret = key.isInVault()
+                ? vault.find(fingerprint)
+                : findStatic(fingerprint).or(() -> find(fingerprint));
+        return secret.map(found ->
+                new FileKey(found, key.vault().map(wrapping -> new VaultWrapping(wrapping.ciphertext(), List.of()))));
     }
 
-    /** Returns a key from memory, the file, or another process. A fetched key is added to the file. */
-    CompletionStage<Optional<SecretKey256>> obtain(String fingerprint) {
-        Optional<SecretKey256> own = findAny(fingerprint);
+    /** Returns a file key from memory, the file, Vault or another process. A key from a process is added to the file. */
+    CompletionStage<Optional<SecretKey256>> obtain(MasterKey masterKey) {
+        if (masterKey.isInVault()) {
+            return vault.obtain(masterKey);
+        }
+        String fingerprint = masterKey.fileKey();
+        Optional<SecretKey256> own = findFor(masterKey).map(FileKey::secret);
         CompletionStage<Optional<SecretKey256>> found = own.isPresent()
                 ? CompletableFuture.completedStage(own)
                 : peers.fetch(fingerprint).thenApply(given -> received(fingerprint, given));
@@ -132,7 +159,7 @@ final class FileKeys {
         });
     }
 
-    private Optional<SecretKey256> received(String fingerprint, Optional<byte[]> given) {
+    private synchronized Optional<SecretKey256> received(String fingerprint, Optional<byte[]> given) {
         Optional<SecretKey256> key = given.filter(bytes -> bytes.length == SecretKey256.BYTES)
                 .map(SecretKey256::of)
                 .filter(one -> one.fingerprint().equals(fingerprint));
@@ -151,12 +178,26 @@ final class FileKeys {
      * Returns the file key with which to wrap a new master key. On failure, the exception's message is sent to S3
      * clients, so the file path appears only in the exception's cause.
      */
-    synchronized SecretKey256 latest(List<MasterKey> masterKeys) {
+    CompletionStage<FileKey> latest(List<MasterKey> masterKeys) {
+        if (masterKeys.isEmpty() && vault.isConfigured()) {
+            return vault.first(false);
+        }
+        return CompletableFuture.completedStage(
+                isInVault(masterKeys)
+                        ? findFor(masterKeys.getLast()).orElseThrow(VaultKeys::unavailable)
+                        : FileKey.local(latestLocal(masterKeys)));
+    }
+
+    private static boolean isInVault(List<MasterKey> masterKeys) {
+        return !masterKeys.isEmpty() && masterKeys.getLast().isInVault();
+    }
+
+    private synchronized SecretKey256 latestLocal(List<MasterKey> masterKeys) {
         if (staticKeys.isPresent()) {
             // Only an explicit rotation changes the file key, because other processes may not have the static key yet.
             return masterKeys.isEmpty()
                     ? staticKeys.get().current()
-                    : findAny(masterKeys.getLast().fileKey()).orElseThrow();
+                    : findFor(masterKeys.getLast()).orElseThrow().secret();
         }
         try {
             check(masterKeys);
@@ -182,7 +223,7 @@ final class FileKeys {
     }
 
     /** Writes all in-memory keys to the key file. Call this only at an operator's request. */
-    void store(SecretKey256 last) {
+    synchronized void store(SecretKey256 last) {
         try {
             file.restore(last);
         } catch (IOException e) {
@@ -197,7 +238,11 @@ final class FileKeys {
 
     /** Throws UNAVAILABLE if a restart would lose the key that decrypts this master key, because it is not on disk. */
     void requireStored(MasterKey key) {
-        if (findStatic(key.fileKey()).isEmpty()
+        if (key.isInVault()) {
+            if (vault.isRevoked(key)) {
+                throw VaultKeys.unavailable();
+            }
+        } else if (findStatic(key.fileKey()).isEmpty()
                 && !file.confirmedContents().stored().contains(key.fileKey())) {
             throw new FlareException(
                             Fault.UNAVAILABLE,
@@ -209,8 +254,16 @@ final class FileKeys {
     }
 
     synchronized void check(List<MasterKey> masterKeys) {
-        KeyStorage.Contents contents =
-                file.check(masterKeys.stream().map(MasterKey::fileKey).toList());
+        if (isInVault(masterKeys)) {
+            deleteRetired(MasterKey.retiredFileKeys(masterKeys));
+            if (masterKeys.stream().allMatch(MasterKey::isInVault)) {
+                return;
+            }
+        }
+        KeyStorage.Contents contents = file.check(masterKeys.stream()
+                .filter(key -> !key.isInVault())
+                .map(MasterKey::fileKey)
+                .toList());
         unusedCopies =
                 unused.stream().flatMap(copies -> existing(copies).stream()).toList();
         List<String> memoryOnly = memoryOnly(masterKeys);
@@ -231,6 +284,22 @@ final class FileKeys {
         }
     }
 
+    private void deleteRetired(Set<String> fingerprints) {
+        RetiredKeyFiles.Result result = retiredFiles.delete(fingerprints);
+        leftovers = result.remaining();
+        if (result.deletedAny() || !fingerprints.equals(retired)) {
+            retired = fingerprints;
+            KeyStorage empty = newStorage.get();
+            protection.ifPresent(empty::setProtection);
+            file = empty;
+        }
+    }
+
+    /** Returns the fingerprints of the keys in this process's files, including keys from earlier rotations. */
+    synchronized Set<String> stored() {
+        return file.check(List.of()).stored();
+    }
+
     private static List<Path> existing(DiskCopies copies) {
         return copies.read().files().entrySet().stream()
                 .filter(copy -> copy.getValue().isPresent())
@@ -246,6 +315,7 @@ final class FileKeys {
     private List<String> notStored(List<MasterKey> masterKeys) {
         Set<String> stored = file.contents().stored();
         return masterKeys.stream()
+                .filter(key -> !key.isInVault() || vault.find(key.fileKey()).isEmpty())
                 .map(MasterKey::fileKey)
                 .distinct()
                 .filter(fingerprint ->
@@ -270,12 +340,15 @@ final class FileKeys {
                 contents.copies().stream().findFirst().orElseGet(file::path).toString(),
                 contents.problem(),
                 !contents.copies().isEmpty() || contents.shares().onOneVolume() || isFileOnDataDisk(),
-                copies.stream().map(Path::toString).toList(),
+                isInVault(masterKeys)
+                        ? leftovers
+                        : copies.stream().map(Path::toString).toList(),
                 contents.copyProblems(),
                 staticKeys.map(StaticKeys::fingerprint),
                 new Shares(
                         contents.shares().files().stream().map(Path::toString).toList(),
-                        contents.shares().losses()));
+                        contents.shares().losses()),
+                vault.state(masterKeys));
     }
 
     /** Does not access a disk in {@code flare.disks}, because the disk may hang. */

@@ -15,6 +15,7 @@ import flare.object.Encryption;
 import flare.object.EncryptionDefaults;
 import flare.object.EncryptionKeys;
 import flare.object.EncryptionSource;
+import flare.object.crypto.FileKey;
 import flare.object.crypto.SecretKey256;
 import java.security.SecureRandom;
 import java.time.Clock;
@@ -25,6 +26,8 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -34,7 +37,8 @@ import java.util.concurrent.TimeUnit;
  * Wraps and unwraps the data keys of objects. Each data key is wrapped with a master key, or with the client's key for
  * SSE-C. The master keys are stored in the metadata, wrapped with a file key that exists only in the key file of each
  * API process. A process that lacks the file key fetches it from the other processes. If that fails, the process can
- * still serve unencrypted objects. A static key takes the place of the key file, and is never fetched. Thread-safe.
+ * still serve unencrypted objects. A static key takes the place of the key file, and is never fetched. The
+ * same holds for a file key that Vault has wrapped. Thread-safe.
  */
 public final class KeyRing implements EncryptionKeys {
 
@@ -46,6 +50,7 @@ public final class KeyRing implements EncryptionKeys {
 
     private final Metadata metadata;
     private final FileKeys fileKeys;
+    private final VaultKeys vault;
     private final Peers peers;
     private final EncryptionDefaults defaults;
     private final MasterKeyFactory masterKeys;
@@ -70,7 +75,8 @@ public final class KeyRing implements EncryptionKeys {
 
     public KeyRing(Metadata metadata, EncryptionSource source, Clock clock) {
         this.metadata = metadata;
-        this.fileKeys = new FileKeys(source, random);
+        this.vault = new VaultKeys(source.vault());
+        this.fileKeys = new FileKeys(source, vault, random);
         this.peers = source.peers();
         this.defaults = source.defaults();
         this.masterKeys = new MasterKeyFactory(random, clock);
@@ -149,12 +155,13 @@ public final class KeyRing implements EncryptionKeys {
         if (key.mode() == WrappedKey.Mode.SSE_C) {
             return CustomerKey.unwrap(key, customer);
         }
+        // Look the master key up first, so that no cached key outlives a revocation.
+        SecretKey256 master = found.master(key.masterKey());
         SecretKey256 cached = dataKeyCache.get(key);
         if (cached != null) {
             return cached;
         }
-        SecretKey256 opened = found.master(key.masterKey())
-                .unwrap(key.wrapped())
+        SecretKey256 opened = master.unwrap(key.wrapped())
                 .orElseThrow(() -> new FlareException(
                         Fault.DATA_DAMAGED,
                         "The object's data key is corrupt: master key " + key.masterKey() + " cannot unwrap it"));
@@ -182,16 +189,19 @@ public final class KeyRing implements EncryptionKeys {
     }
 
     private CompletionStage<KeySnapshot> refresh() {
+        KeySnapshot before = ring;
         return metadata.read(new Query.GetCluster())
                 .thenAccept(cluster -> cluster.ifPresent(fileKeys::follow))
                 .thenCompose(followed -> metadata.read(new Query.GetMasterKeys()))
-                .thenCompose(this::unwrapMasterKeys);
+                .thenCompose(known -> unwrapMasterKeys(known, before));
     }
 
     private CompletionStage<KeySnapshot> addMasterKey(Query.MasterKeys known, boolean acceptConcurrent) {
-        List<MasterKey> keys = new ArrayList<>(known.keys());
-        keys.add(masterKeys.create(MasterKey.UNNAMED, fileKeys.latest(known.keys())));
-        return set(keys, known.revision(), acceptConcurrent);
+        return fileKeys.latest(known.keys()).thenCompose(fileKey -> {
+            List<MasterKey> keys = new ArrayList<>(known.keys());
+            keys.add(masterKeys.create(MasterKey.UNNAMED, fileKey));
+            return set(keys, known.revision(), acceptConcurrent);
+        });
     }
 
     /** Adds the first or a further master key of a name, and retries after a concurrent change. */
@@ -208,14 +218,17 @@ public final class KeyRing implements EncryptionKeys {
                     found.current(MasterKey.UNNAMED).ifPresent(fileKeys::requireStored);
                     List<MasterKey> keys = new ArrayList<>(found.known().keys());
                     // After a failed rotation, the newest key in the file is in no backup.
-                    SecretKey256 wrappingKey = found.current(MasterKey.UNNAMED)
-                            .flatMap(key -> fileKeys.findAny(key.fileKey()))
-                            .orElseGet(() -> fileKeys.latest(keys));
-                    if (keys.isEmpty()) {
-                        keys.add(masterKeys.create(MasterKey.UNNAMED, wrappingKey));
-                    }
-                    keys.add(masterKeys.create(name, wrappingKey));
-                    return set(keys, found.known().revision(), false);
+                    return found.current(MasterKey.UNNAMED)
+                            .flatMap(fileKeys::findFor)
+                            .map(CompletableFuture::completedStage)
+                            .orElseGet(() -> fileKeys.latest(keys))
+                            .thenCompose(wrappingKey -> {
+                                if (keys.isEmpty()) {
+                                    keys.add(masterKeys.create(MasterKey.UNNAMED, wrappingKey));
+                                }
+                                keys.add(masterKeys.create(name, wrappingKey));
+                                return set(keys, found.known().revision(), false);
+                            });
                 })
                 .exceptionallyCompose(failure -> attempts > 1 && FlareException.hasFault(failure, Fault.CONFLICT)
                         ? addVersion(name, maxVersions, attempts - 1)
@@ -237,12 +250,12 @@ public final class KeyRing implements EncryptionKeys {
     }
 
     /** Unwraps the master keys. A key that is already unwrapped stays usable even if its file key disappears. */
-    private CompletionStage<KeySnapshot> unwrapMasterKeys(Query.MasterKeys known) {
+    private CompletionStage<KeySnapshot> unwrapMasterKeys(Query.MasterKeys known, KeySnapshot before) {
         Map<String, SecretKey256> open = new HashMap<>(ring.open());
         CompletionStage<List<String>> missing = CompletableFuture.completedStage(new ArrayList<>());
-        for (String fileKey :
-                known.keys().stream().map(MasterKey::fileKey).distinct().toList()) {
-            missing = missing.thenCombine(fileKeys.obtain(fileKey), (missingSoFar, wrappingKey) -> {
+        for (MasterKey example : MasterKey.onePerFileKey(known.keys())) {
+            String fileKey = example.fileKey();
+            missing = missing.thenCombine(fileKeys.obtain(example), (missingSoFar, wrappingKey) -> {
                 if (wrappingKey.isEmpty()) {
                     missingSoFar.add(fileKey);
                 }
@@ -254,11 +267,55 @@ public final class KeyRing implements EncryptionKeys {
                 return missingSoFar;
             });
         }
-        return missing.thenApply(missingKeys -> {
-            KeySnapshot found = new KeySnapshot(known, Map.copyOf(open), List.copyOf(missingKeys), System.nanoTime());
-            ring = found;
-            return found;
+        return missing.thenApply(missingKeys ->
+                publish(new KeySnapshot(known, Map.copyOf(open), List.copyOf(missingKeys), System.nanoTime()), before));
+    }
+
+    /**
+     * Replaces the snapshot, without the keys that Vault has refused.
+     *
+     * @param before the snapshot from before the keys were read. A newer one that was published since then is kept.
+     */
+    @SuppressWarnings("ReferenceEquality")
+    private synchronized KeySnapshot publish(KeySnapshot found, KeySnapshot before) {
+        boolean isOvertaken =
+                ring != before && ring.known().revision() > found.known().revision();
+        KeySnapshot next = (isOvertaken ? ring : found).without(vault::isRevoked);
+        if (!next.open().keySet().containsAll(ring.open().keySet())) {
+            dataKeyCache.clear();
+        }
+        ring = next;
+        return next;
+    }
+
+    /** Reads the metadata only while the store has no keys, so that a revocation needs no Raft leader. */
+    @Override
+    public CompletionStage<?> reviewVault() {
+        KeySnapshot now = ring;
+        if (now.known().keys().isEmpty()) {
+            return vault.isConfigured() ? createFirstKeyInVault() : CompletableFuture.completedStage(now);
+        }
+        return vault.review(now.known().keys()).thenCompose(gained -> {
+            KeySnapshot current = dropRevoked();
+            return gained ? unwrapMasterKeys(current.known(), current) : CompletableFuture.completedStage(current);
         });
+    }
+
+    private synchronized KeySnapshot dropRevoked() {
+        return publish(ring, ring);
+    }
+
+    /** Binds a new store to Vault, so that a later start without the settings cannot create a key file instead. */
+    private CompletionStage<KeySnapshot> createFirstKeyInVault() {
+        return refresh()
+                .thenCompose(found -> found.known().keys().isEmpty()
+                        ? vault.first(true).thenCompose(created -> loadOrCreate())
+                        : CompletableFuture.completedStage(found));
+    }
+
+    @Override
+    public CompletionStage<Void> acceptVaultKey(String fingerprint, String ciphertext) {
+        return vault.accept(fingerprint, ciphertext);
     }
 
     @Override
@@ -313,7 +370,10 @@ public final class KeyRing implements EncryptionKeys {
                 .thenCompose(found -> {
                     rejectIfOnlyInMemory(found);
                     if (newFileKey) {
-                        return rewrap(found);
+                        return rewrap(found, found.isInVault(), Set.of());
+                    }
+                    if (found.isInVault()) {
+                        found.requireCurrentFileKey();
                     }
                     if (!found.missing().isEmpty()) {
                         throw new FlareException(
@@ -323,6 +383,17 @@ public final class KeyRing implements EncryptionKeys {
                                         + "--new-file-key' so that new objects can be encrypted.");
                     }
                     return addMasterKey(found.known(), false);
+                })
+                .thenApply(this::checkState);
+    }
+
+    @Override
+    public CompletionStage<State> move(boolean toVault) {
+        return refresh()
+                .thenCompose(found -> {
+                    rejectIfOnlyInMemory(found);
+                    found.requireCurrentFileKey();
+                    return rewrap(found, toVault, toVault ? fileKeys.stored() : Set.of());
                 })
                 .thenApply(this::checkState);
     }
@@ -341,18 +412,34 @@ public final class KeyRing implements EncryptionKeys {
         }
     }
 
-    /** Rewraps all master keys with a new file key. */
-    private CompletionStage<KeySnapshot> rewrap(KeySnapshot found) {
-        return peers.requireSameStaticKey(known().staticKey())
-                .thenCompose(same -> set(
-                        masterKeys.rewrap(found, fileKeys.replacement(random)),
-                        found.known().revision(),
-                        false));
+    /**
+     * Rewraps all master keys with a new file key.
+     *
+     * @param unused further keys whose files may be deleted once the new key is in Vault
+     */
+    private CompletionStage<KeySnapshot> rewrap(KeySnapshot found, boolean inVault, Set<String> unused) {
+        List<MasterKey> keys = found.known().keys();
+        Set<String> retired = new TreeSet<>(unused);
+        retired.addAll(MasterKey.retiredFileKeys(keys));
+        keys.stream().filter(key -> !key.isInVault()).forEach(key -> retired.add(key.fileKey()));
+        CompletionStage<FileKey> replacement = inVault
+                ? vault.generate()
+                        .thenCompose(key -> peers.requireVaultAccess(
+                                        key.secret().fingerprint(),
+                                        key.vault().orElseThrow().ciphertext())
+                                .thenApply(granted -> key))
+                : peers.requireSameStaticKey(known().staticKey())
+                        .thenApply(same -> FileKey.local(fileKeys.replacement(random)));
+        return replacement.thenCompose(
+                key -> set(masterKeys.rewrap(found, key, retired), found.known().revision(), false));
     }
 
     @Override
     public Optional<byte[]> fileKey(String fingerprint) {
-        return fileKeys.find(fingerprint).map(SecretKey256::bytes);
+        // Looking for such a key would make the storage read the disks, and spread any leftover key file.
+        boolean isInVault = ring.known().keys().stream()
+                .anyMatch(key -> key.isInVault() && key.fileKey().equals(fingerprint));
+        return isInVault ? Optional.empty() : fileKeys.find(fingerprint).map(SecretKey256::bytes);
     }
 
     @Override

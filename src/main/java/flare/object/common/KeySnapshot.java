@@ -6,9 +6,13 @@ import flare.model.FlareException;
 import flare.model.encryption.MasterKey;
 import flare.model.encryption.NamedKey;
 import flare.object.crypto.SecretKey256;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -52,7 +56,7 @@ record KeySnapshot(Query.MasterKeys known, Map<String, SecretKey256> open, List<
     SecretKey256 master(String id) {
         SecretKey256 master = open.get(id);
         if (master == null) {
-            throw new FlareException(Fault.UNAVAILABLE, missingKeyMessage()).shownToClients();
+            throw missingKeyError();
         }
         return master;
     }
@@ -62,8 +66,30 @@ record KeySnapshot(Query.MasterKeys known, Map<String, SecretKey256> open, List<
         if (current(MasterKey.UNNAMED)
                 .filter(key -> missing.contains(key.fileKey()))
                 .isPresent()) {
-            throw new FlareException(Fault.UNAVAILABLE, missingKeyMessage()).shownToClients();
+            throw missingKeyError();
         }
+    }
+
+    /** Returns a snapshot in which the matching master keys and their file keys are missing. */
+    KeySnapshot without(Predicate<MasterKey> revoked) {
+        Map<String, SecretKey256> kept = new HashMap<>(open);
+        Set<String> lacking = new LinkedHashSet<>(missing);
+        known.keys().stream().filter(revoked).forEach(key -> {
+            kept.remove(key.id());
+            lacking.add(key.fileKey());
+        });
+        return new KeySnapshot(known, Map.copyOf(kept), List.copyOf(lacking), nanos);
+    }
+
+    /** Returns true if the current file key is in Vault. */
+    boolean isInVault() {
+        return current(MasterKey.UNNAMED).filter(MasterKey::isInVault).isPresent();
+    }
+
+    private FlareException missingKeyError() {
+        return known.keys().stream().anyMatch(key -> key.isInVault() && missing.contains(key.fileKey()))
+                ? VaultKeys.unavailable()
+                : new FlareException(Fault.UNAVAILABLE, missingKeyMessage()).shownToClients();
     }
 
     /** The message omits the path of the key file, because clients see it. */

@@ -5,6 +5,7 @@ import flare.metadata.backup.StoreSnapshot;
 import flare.metadata.recovery.MetadataImport;
 import flare.model.Fault;
 import flare.model.FlareException;
+import flare.model.encryption.MasterKey;
 import flare.object.EncryptionKeys;
 import flare.sync.backup.files.BackupKey;
 import flare.sync.backup.files.Bundle;
@@ -164,11 +165,19 @@ final class BackupRun {
         return new Manifest(name, info, bundles);
     }
 
-    /** Adds the file keys, but never a static key. Returns true if any key was left out. */
+    /** Adds the file keys, but never a static key or a key from Vault. Returns true if any key was left out. */
     private boolean collectKeys(List<String> fingerprints, List<byte[]> into) {
-        EncryptionKeys.State state = store.metadata().await(store.keys().state());
         for (String fingerprint : fingerprints) {
             Optional<byte[]> fileKey = store.keys().fileKey(fingerprint);
+            // Read the state second, so that it shows a move to Vault that has just deleted the key.
+            EncryptionKeys.State state = store.metadata().await(store.keys().state());
+            if (fileKey.isEmpty() && MasterKey.retiredFileKeys(state.keys()).contains(fingerprint)) {
+                throw new FlareException(Fault.UNAVAILABLE, "The encryption key moved to Vault during the backup");
+            }
+            if (state.keys().stream()
+                    .anyMatch(key -> key.isInVault() && key.fileKey().equals(fingerprint))) {
+                continue;
+            }
             fileKey.ifPresent(into::add);
             // A key that is lost for good stays in the list, but the newest one must be available.
             if (fileKey.isEmpty()

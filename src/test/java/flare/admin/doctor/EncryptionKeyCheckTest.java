@@ -29,7 +29,8 @@ class EncryptionKeyCheckTest {
                         unused,
                         List.of(),
                         Optional.empty(),
-                        Shares.NONE)))
+                        Shares.NONE,
+                        Optional.empty())))
                 .singleElement()
                 .satisfies(finding -> assertThat(finding.wayOut()).contains("delete these files"));
         assertThat(EncryptionKeyCheck.of(new State(
@@ -42,7 +43,8 @@ class EncryptionKeyCheckTest {
                         unused,
                         List.of(),
                         Optional.empty(),
-                        Shares.NONE)))
+                        Shares.NONE,
+                        Optional.empty())))
                 .last()
                 .satisfies(finding -> assertThat(finding.wayOut()).startsWith("Keep these files"));
     }
@@ -59,7 +61,8 @@ class EncryptionKeyCheckTest {
                 List.of("/d1/k"),
                 List.of("/d2/k: error"),
                 Optional.empty(),
-                Shares.NONE);
+                Shares.NONE,
+                Optional.empty());
         assertThat(EncryptionKeyCheck.of(state))
                 .satisfiesExactly(
                         unusable -> assertThat(unusable.value()).contains("/d2/k: error"),
@@ -78,7 +81,8 @@ class EncryptionKeyCheckTest {
                         List.of(),
                         List.of(),
                         Optional.empty(),
-                        Shares.NONE)))
+                        Shares.NONE,
+                        Optional.empty())))
                 .isEmpty();
     }
 
@@ -94,7 +98,8 @@ class EncryptionKeyCheckTest {
                         List.of(),
                         List.of(),
                         Optional.empty(),
-                        Shares.NONE)))
+                        Shares.NONE,
+                        Optional.empty())))
                 .singleElement()
                 .satisfies(finding -> {
                     assertThat(finding.severity()).isEqualTo(Severity.OK);
@@ -114,7 +119,8 @@ class EncryptionKeyCheckTest {
                         List.of(),
                         List.of(),
                         Optional.empty(),
-                        Shares.NONE)))
+                        Shares.NONE,
+                        Optional.empty())))
                 .extracting(Finding::severity)
                 .containsExactly(Severity.FAIL, Severity.WARN);
     }
@@ -131,7 +137,8 @@ class EncryptionKeyCheckTest {
                 List.of(),
                 List.of(),
                 Optional.empty(),
-                Shares.NONE);
+                Shares.NONE,
+                Optional.empty());
 
         assertThat(EncryptionKeyCheck.of(state)).singleElement().satisfies(finding -> {
             assertThat(finding.severity()).isEqualTo(Severity.FAIL);

@@ -38,7 +38,8 @@ final class FixedKeys implements EncryptionKeys {
                 List.of(),
                 List.of(),
                 Optional.empty(),
-                Shares.NONE);
+                Shares.NONE,
+                Optional.empty());
     }
 
     @Override
@@ -47,6 +48,21 @@ final class FixedKeys implements EncryptionKeys {
     @Override
     public CompletionStage<?> reviewProtection() {
         return state();
+    }
+
+    @Override
+    public CompletionStage<?> reviewVault() {
+        return state();
+    }
+
+    @Override
+    public CompletionStage<Void> acceptVaultKey(String fingerprint, String ciphertext) {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public CompletionStage<State> move(boolean toVault) {
+        throw new UnsupportedOperationException();
     }
 
     @Override

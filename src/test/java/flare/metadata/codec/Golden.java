@@ -62,6 +62,7 @@ enum Golden {
     HISTORY_AUTHORS("level-13-history-authors", GoldenHistory::withAuthors),
     NAMED_KEYS("level-12-named-keys", GoldenNamedKeys::entry),
     ANNOUNCED_VERSION("level-13-announced-version", GoldenAnnouncedVersion::entry),
+    VAULT("level-13-vault", GoldenVault::entry),
     KEPT_SETTINGS("level-13-kept-settings", GoldenKeptSettings::entry),
     FETCHED_BLOB("level-13-fetched-blob", GoldenFetchedBlob::entry),
     LDAP("level-13-ldap", GoldenLdap::entry),

@@ -13,6 +13,11 @@ public interface FakeKeyPeers extends EncryptionKeys.Peers {
     FakeKeyPeers NONE = fingerprint -> CompletableFuture.completedStage(Optional.empty());
 
     @Override
+    default CompletionStage<Void> requireVaultAccess(String fingerprint, String ciphertext) {
+        return CompletableFuture.completedStage(null);
+    }
+
+    @Override
     default CompletionStage<Void> requireSameStaticKey(Optional<String> fingerprint) {
         return CompletableFuture.completedStage(null);
     }

@@ -63,6 +63,7 @@ class KeyRingTest {
                             }
                         },
                         Optional.empty(),
+                        Optional.empty(),
                         false),
                 Clock.systemUTC());
     }

@@ -243,6 +243,7 @@ class KeySharesTest {
                         Optional.of(disks),
                         peers,
                         Optional.empty(),
+                        Optional.empty(),
                         false),
                 Clock.systemUTC());
     }

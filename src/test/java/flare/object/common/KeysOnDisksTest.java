@@ -283,7 +283,8 @@ class KeysOnDisksTest {
     private KeyRing start(Path keyFile, Optional<Path> marker, Optional<DiskSet> set) {
         return new KeyRing(
                 metadata,
-                new EncryptionSource(keyFile, marker, List.of(), set, FakeKeyPeers.NONE, Optional.empty(), false),
+                new EncryptionSource(
+                        keyFile, marker, List.of(), set, FakeKeyPeers.NONE, Optional.empty(), Optional.empty(), false),
                 Clock.systemUTC());
     }
 

@@ -54,6 +54,7 @@ class StaticKeyTest {
                         Optional.empty(),
                         FakeKeyPeers.NONE,
                         Optional.of(staticKeys).filter(text -> !text.isEmpty()).map(StaticKeys::parse),
+                        Optional.empty(),
                         false),
                 Clock.systemUTC());
     }
