@@ -27,6 +27,7 @@ CONDA = {
     "garage": ["garage==2.2.0"],
     "release": ["actionlint==1.7.12", "shellcheck==0.11.0", "kubernetes-helm==4.2.0"],
     "kubernetes": ["kubernetes-server==1.34.3", "kubernetes-client==1.34.3", "kubernetes-helm==4.2.0", "etcd==3.4.16"],
+    "vault": ["vault==2.0.1"],
     "postgresql": ["postgresql==18.6"],
     # Debian 12's pgBackRest supports no later PostgreSQL, so a single "=" keeps this version with --newest too.
     "pgbackrest": ["postgresql=15.18"],

@@ -50,6 +50,7 @@ from clients import (
     targets,
     terraform_aws,
     two_sites,
+    vault,
     verdaccio,
 )
 from clients.current import RCLONE, RESTIC
@@ -92,5 +93,6 @@ APPLICATIONS = [
     replicate_stores.SEAWEEDFS,
     two_sites,
     history,
+    vault,
 ]
 ALL = [*SHORT, *SDKS, *APPLICATIONS, *sts.JOBS, *targets.JOBS]
