@@ -6,6 +6,7 @@ import json
 import os
 import shutil
 import time
+from collections.abc import Mapping
 from typing import Any
 
 import install as packages
@@ -25,14 +26,18 @@ def install() -> dict[str, str]:
     return {"history_job.py": packages.python("python"), "import_delta_job.py": packages.python("python", "deltalake")}
 
 
-def start_cluster(c: Context, stack: contextlib.ExitStack) -> list[Server]:
+def start_cluster(
+    c: Context, stack: contextlib.ExitStack, variables: Mapping[str, str | None] | None = None, name: str = ""
+) -> list[Server]:
     port, machines = free_ports(30), []
     shared = {"FLARE_CLUSTER_SECRET": os.urandom(32).hex(), "FLARE_DATA_PORT": str(port + 20), "FLARE_REQUIRE_MOUNTS": "false"}
     shared["FLARE_ADMIN_TOKEN"] = c.environment["FLARE_ADMIN_TOKEN"]
     for host in HOSTS:
-        os.makedirs(c.path(host, "disk"))
-        options = ["--peers", ",".join(HOSTS), c.path(host, "disk")]
-        machine = Server(c.path(host), options=options, variables=shared | {"FLARE_BIND": host}, first_port=port)
+        os.makedirs(c.path(name, host, "disk"))
+        options = ["--peers", ",".join(HOSTS), c.path(name, host, "disk")]
+        machine = Server(
+            c.path(name, host), options=options, variables={**shared, **(variables or {}), "FLARE_BIND": host}, first_port=port
+        )
         stack.callback(machine.stop)
         machine.endpoint, machine.admin = f"http://{host}:{port}", f"http://{host}:{port + 1}"
         machines.append(machine)

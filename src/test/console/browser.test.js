@@ -30,6 +30,7 @@ describe('the console', { concurrency: short ? 2 : 1 }, async () => {
     await import('./session.js');
     await import('./roles.js');
     await import('./causes.js');
+    await import('./directory.js');
   });
   await import('./nodes.js');
   await import('./backups.js');

@@ -69,7 +69,7 @@ class AccessLogTest {
     @ParameterizedTest
     @CsvSource({
         "/?Action=AssumeRoleWithClientGrants&Token=hidden, /?Action=AssumeRoleWithClientGrants&Token=-",
-        "/?LDAPUsername=anna&LDAPPassword=hidden&hidden&hidden==, /?-&-&-&-",
+        "/?LDAPUsername=anna&LDAPPassword=hidden&hidden&hidden==, /?LDAPUsername=-&LDAPPassword=-&-&-",
         "/?Action=AssumeRole;Token=hidden, /?Action=AssumeRole;-",
         "/b/k%3FX-Amz-Signature%3Dhidden, /b/k%3FX-Amz-Signature%3D-",
         "http://anna:hidden@localhost/b, http://anna:-@localhost/b",

@@ -331,7 +331,7 @@ class MinioAdminApiTest {
     @Test
     void rejectsConditionsOnClaimsThatItCannotEvaluate() {
         for (String effect : List.of("Allow", "Deny")) {
-            for (String key : List.of("jwt:groups", "ldap:username")) {
+            for (String key : List.of("jwt:groups", "ldap:mail")) {
                 String policy = "{'Statement': [{'Effect': '" + effect + "', 'Action': 's3:*', 'Resource': '*',"
                         + " 'Condition': {'ForAnyValue:StringEquals': {'" + key + "': ['interns']}}}]}";
                 AdminClient.Response response = root.call("PUT", "add-canned-policy?name=claims", policy);

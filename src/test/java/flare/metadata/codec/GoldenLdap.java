@@ -37,19 +37,21 @@ final class GoldenLdap {
                 new IdentityCommand.LinkGroup(STAFF, Optional.of(STAFF_DN)),
                 new IdentityCommand.LinkGroup(former, Optional.of("cn=Former,dc=example")),
                 new IdentityCommand.LinkGroup(former, Optional.empty()),
-                store("a", Optional.empty()),
-                store("b", Optional.of("the account is disabled in the directory")),
+                store("a", Optional.empty(), 0),
+                store("b", Optional.empty(), 0),
                 new IdentityCommand.PutKey(
                         id("a"),
                         new AccessCredentials("PERMANENT", "a permanent secret"),
                         KeyOptions.NONE,
                         KeyMode.ADD)));
+        long revision = Golden.SECOND.index() * EntryCodec.MAX_COMMANDS + commands.size() - 2;
+        commands.add(store("b", Optional.of("the account is disabled in the directory"), revision));
         return new EntryCodec.Entry(
                 LogTime.of(GoldenEntry.STAMP_MILLIS + 1),
                 commands.stream().map(command -> new Envelope(0, 0, 0, command)).toList());
     }
 
-    private static Command<?> store(String name, Optional<String> suspension) {
+    private static Command<?> store(String name, Optional<String> suspension, long revision) {
         ExternalLogin login = new ExternalLogin(
                 new UserProfile(id(name), new UserName(name), Optional.empty(), Optional.empty()),
                 new DirectoryAccount(
@@ -59,7 +61,7 @@ final class GoldenLdap {
                 Set.of(STAFF),
                 ExternalLogin.Source.BROWSER);
         return new IdentityCommand.StoreDirectoryUser(
-                new IdentityCommand.LogInExternal(login, new SessionSecret(new byte[SessionSecret.BYTES])), 0);
+                new IdentityCommand.LogInExternal(login, new SessionSecret(new byte[SessionSecret.BYTES])), revision);
     }
 
     private static CanonicalId id(String name) {

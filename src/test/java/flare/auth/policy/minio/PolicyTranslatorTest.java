@@ -246,8 +246,8 @@ class PolicyTranslatorTest {
                 statement("Allow", "s3:PutObject", "*"),
                 conditional.formatted("Allow", "s3:GetObject"),
                 conditional.formatted("Deny", "s3:PutObject"),
-                statement("Allow", "s3:DeleteObject", "app/${ldap:user}/*"),
-                statement("Deny", "s3:PutObject", "docs/home/${ldap:user}/*"));
+                statement("Allow", "s3:DeleteObject", "app/${ldap:mail}/*"),
+                statement("Deny", "s3:PutObject", "docs/home/${ldap:mail}/*"));
 
         assertThat(flare.allows("s3:GetObject", "app/a", "aws:Referer", "r")).isFalse();
         assertThat(flare.allows("s3:PutObject", "app/a", "aws:Referer", "r")).isFalse();

@@ -103,7 +103,7 @@ class SentPolicyTest {
             'Action': 's3:DeleteObject', 'Resource': 'arn:aws:s3:::app'           | does not apply
             'Action': 's3:DeleteObject'                                           | Resource
             'Action': 's3:DeleteObject', 'Action': 's3:PutObject', 'Resource': '*' | Duplicate field
-            'Action': 's3:*', 'Resource': 'arn:aws:s3:::app/${ldap:user}/*'       | ldap:user
+            'Action': 's3:*', 'Resource': 'arn:aws:s3:::app/${ldap:mail}/*'       | ldap:mail
             'Action': 's3:*', 'Resource': '*', 'Condition': {'StringEquals': {'aws:PrincipalType': 'AssumedRole'}} | aws:PrincipalType
             'Action': 's3:*', 'Resource': '*', 'Condition': {'StringLike': {'s3:x-amz-copy-source': 'app/a%20b'}} | copy-source
             """)
