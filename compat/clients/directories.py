@@ -77,7 +77,7 @@ class Site:
         signing = ["--aws-sigv4", f"aws:amz:{REGION}:s3", "--user", f"{credentials.access_key}:{credentials.secret_key}"]
         token = ["-H", f"x-amz-security-token: {credentials.token}"] if credentials.token else []
         output = ["-o", os.devnull, "-w", "%{http_code}"]
-        return int(self.c.run("curl", "-sS", "-X", method, *signing, *token, *output, machine.endpoint + path))
+        return int(self.c.run("curl", "-sS", "-X", method, "-H", "Content-Length: 0", *signing, *token, *output, machine.endpoint + path))
 
     def access(self, machine: Server, credentials: Credentials) -> str:
         statuses = tuple(self.status(machine, credentials, method) for method in ("GET", "PUT"))
