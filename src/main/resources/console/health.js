@@ -25,6 +25,7 @@ export const WORKERS = /** @type {Record<string, string>} */ ({
   events: 'Delivering notifications',
   replication: 'Replicating buckets',
   'upload-expiry': 'Aborting abandoned uploads',
+  'ldap-sync': 'Comparing users with the LDAP directory',
   'session-expiry': 'Expiring sessions of stopped servers',
   'node-watch': 'Monitoring data nodes',
   'node-sync': 'Discovering data nodes',

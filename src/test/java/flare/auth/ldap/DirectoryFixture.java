@@ -42,7 +42,7 @@ abstract class DirectoryFixture {
     void startDirectory() throws Exception {
         ldap = new TestDirectory();
         ldap.addPerson("anna", "Staff");
-        configure("");
+        directory = create("");
         link(STAFF, "CN=staff, OU=groups, DC=Example");
         await(users.policies().changeGroup(STAFF, Change.adding(List.of(new PolicyName("readonly")))));
     }
@@ -54,11 +54,15 @@ abstract class DirectoryFixture {
 
     /** @param more settings in the block flare.ldap */
     void configure(String more) {
+        directory = create(more);
+    }
+
+    private LdapDirectory create(String more) {
         Settings settings = Settings.of(ConfigFactory.parseString(ldap.settings()
                         + "flare.s3 { root-access-key = root-key, root-secret-key = root-secret }\nflare.ldap { "
                         + more + " }")
                 .withFallback(ConfigFactory.defaultReference()));
-        directory = new LdapDirectory(settings.ldap(), users, clock);
+        return new LdapDirectory(settings.ldap(), users, clock);
     }
 
     void link(GroupName group, String dn) {
