@@ -1,6 +1,7 @@
 package flare.admin.console;
 
 import flare.auth.iam.AuditIdentity;
+import flare.auth.iam.LoginFailures;
 import flare.auth.iam.Logins;
 import flare.model.Fault;
 import flare.model.FlareException;

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import flare.Flare;
 import flare.admin.console.Browser.Page;
 import flare.admin.console.Browser.Response;
+import flare.auth.iam.LoginFailures;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
