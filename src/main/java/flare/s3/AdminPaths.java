@@ -23,6 +23,9 @@ import java.util.regex.Pattern;
  */
 public final class AdminPaths {
 
+    public static final String LDAP_ADVICE =
+            "Set MINIO_IDENTITY_LDAP_SERVER_ADDR and the other MINIO_IDENTITY_LDAP_* variables on each server instead (docs/ldap.md)";
+
     private static final Pattern PATH = Pattern.compile("/minio/(?:admin/|(kms/))v[0-9]+/(.*)");
     private static final BucketName BUCKET = new BucketName("minio");
     /** The library that {@code mc} uses for the admin API, as it appears in User-Agent. */
@@ -34,7 +37,8 @@ public final class AdminPaths {
     private static final List<Map.Entry<String, String>> COMMANDS = List.of(
             Map.entry("kms/.*", "flare encryption key"),
             Map.entry("revoke-tokens/.*", "flare user end-sessions"),
-            Map.entry("(import|export)-iam.*", "flare apply"),
+            Map.entry("import-iam.*", "flare user import"),
+            Map.entry("export-iam.*", "flare apply"),
             Map.entry("(import|export)-bucket-metadata", "flare apply"),
             Map.entry(".*polic.*", "flare policy"),
             Map.entry(".*(service-account|access-key).*", "flare user key"),
@@ -97,6 +101,9 @@ public final class AdminPaths {
 
     private static String advice(RawTarget target) {
         String call = callOf(target);
+        if (call.startsWith("idp-config/ldap")) {
+            return LDAP_ADVICE;
+        }
         return COMMANDS.stream()
                 .filter(command -> call.matches(command.getKey()))
                 .map(command -> "Use `" + command.getValue() + "` instead")

@@ -10,8 +10,8 @@ import flare.model.user.Change;
 import flare.model.user.GroupInfo;
 import flare.model.user.GroupName;
 import flare.model.user.PolicyName;
+import flare.model.user.UserInfo;
 import flare.model.user.UserName;
-import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -63,17 +63,21 @@ public final class GroupAdministration {
     private CompletionStage<GroupStatus> changeMember(GroupName name, UserName member, Change<GroupName> change) {
         return users.user(member)
                 .thenCompose(user -> {
-                    if (user.isFromDirectory()
-                            && !Collections.disjoint(user.providerGrants().groups(), change.remove())) {
-                        throw new FlareException(
-                                Fault.INVALID_REQUEST,
-                                "User " + member
-                                        + " is a member through the directory, which would restore the membership."
-                                        + " Change it there, or run 'flare user disable " + member + "'");
-                    }
+                    change.remove().forEach(group -> requireRemovable(user, group));
                     return policies.changeUser(user.id(), Change.none(), change);
                 })
                 .thenCompose(done -> show(name));
+    }
+
+    /** Rejects the removal of a member whom the LDAP directory provides. */
+    public static void requireRemovable(UserInfo user, GroupName group) {
+        if (user.isFromDirectory() && user.providerGrants().groups().contains(group)) {
+            throw new FlareException(
+                    Fault.INVALID_REQUEST,
+                    "User " + user.name()
+                            + " is a member through the directory, which would restore the membership."
+                            + " Change it there, or run 'flare user disable " + user.name() + "'");
+        }
     }
 
     public CompletionStage<GroupStatus> attach(GroupName name, PolicyName policy) {

@@ -11,6 +11,8 @@ import flare.model.Fault;
 import flare.model.FlareException;
 import flare.model.user.GroupInfo;
 import flare.model.user.GroupName;
+import flare.model.user.UserName;
+import flare.util.Hashes;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -64,6 +66,14 @@ public final class LdapAdministration {
                 .thenCompose(done -> configured.applyLinks());
     }
 
+    /** Returns the name of the group that stands for MinIO's mapping of a DN, such as {@code ldap-staff-5d41402a}. */
+    public static GroupName groupNameFor(String dn) {
+        String normalized = LdapSyntax.normalizedDn(dn);
+        String ending = "-" + Hashes.sha256Hex(normalized).substring(0, 8);
+        return new GroupName(UserName.derive("ldap-" + LdapSyntax.firstValue(normalized), ending)
+                .value());
+    }
+
     /** Removes a group's link, and the members that came from it. */
     public CompletionStage<Void> unlink(GroupName name) {
         return policies.linkGroup(name, Optional.empty())
@@ -83,7 +93,7 @@ public final class LdapAdministration {
         return dn;
     }
 
-    private LdapDirectory required() {
+    public LdapDirectory required() {
         return directory.orElseThrow(() -> new FlareException(
                 Fault.INVALID_REQUEST,
                 "This server has no LDAP directory. Set " + LdapKey.URL + ", as in docs/ldap.md"));

@@ -6,7 +6,6 @@ import flare.auth.iam.PolicyService;
 import flare.model.Fault;
 import flare.model.FlareException;
 import flare.model.user.Change;
-import flare.model.user.GroupInfo;
 import flare.model.user.GroupName;
 import flare.model.user.PolicyName;
 import flare.util.Stages;
@@ -28,9 +27,16 @@ final class AttachmentCalls {
     private final PolicyService policies;
     private final CannedPolicies canned;
     private final Directory directory;
+    private final LdapMappings ldap;
     private final InstantSource clock;
 
-    AttachmentCalls(PolicyService policies, CannedPolicies canned, Directory directory, InstantSource clock) {
+    AttachmentCalls(
+            PolicyService policies,
+            CannedPolicies canned,
+            Directory directory,
+            LdapMappings ldap,
+            InstantSource clock) {
+        this.ldap = ldap;
         this.policies = policies;
         this.canned = canned;
         this.directory = directory;
@@ -38,7 +44,7 @@ final class AttachmentCalls {
     }
 
     /** A user or a group, with its policies and the function that changes the attached ones. */
-    private record Holder(
+    record Holder(
             String name,
             Set<PolicyName> attached,
             Set<PolicyName> inline,
@@ -59,22 +65,51 @@ final class AttachmentCalls {
     }
 
     /** A user or a group with the MinIO names of its policies. A group is a member of no groups. */
-    private record Entity(String name, List<String> policies, Set<GroupName> groups) {}
+    record Entity(String name, List<String> policies, List<String> groups) {
+
+        Entity merge(Entity other) {
+            return new Entity(
+                    name,
+                    Stream.concat(policies.stream(), other.policies.stream())
+                            .distinct()
+                            .sorted()
+                            .toList(),
+                    Stream.concat(groups.stream(), other.groups.stream()).toList());
+        }
+    }
+
+    private interface Lookup {
+        CompletionStage<Holder> find(String name, boolean isGroup);
+    }
 
     CompletionStage<HttpResponse> attach(AdminRequest request) {
+        return attach(request, this::holder);
+    }
+
+    CompletionStage<HttpResponse> attachToDn(AdminRequest request) {
+        return attach(request, ldap::find);
+    }
+
+    private CompletionStage<HttpResponse> attach(AdminRequest request, Lookup lookup) {
         return change(
                 request,
+                lookup,
                 "policiesAttached",
                 (holder, names) -> Stages.inSequence(names, canned::resolve).thenApply(Change::adding));
     }
 
     CompletionStage<HttpResponse> detach(AdminRequest request) {
-        return change(request, "policiesDetached", this::detachment);
+        return change(request, this::holderWithMapping, "policiesDetached", this::detachment);
+    }
+
+    CompletionStage<HttpResponse> detachFromDn(AdminRequest request) {
+        return change(request, ldap::findToDetach, "policiesDetached", this::detachment);
     }
 
     /** Unlike in MinIO, repeating a change succeeds, because only newer versions of mc ignore MinIO's error. */
     private CompletionStage<HttpResponse> change(
             AdminRequest request,
+            Lookup lookup,
             String resultField,
             BiFunction<Holder, List<String>, CompletionStage<Change<PolicyName>>> toChange) {
         return request.decryptFields().thenCompose(fields -> {
@@ -86,7 +121,7 @@ final class AttachmentCalls {
                         Fault.INVALID_ARGUMENT, "Name at least one policy, and either a user or a group");
             }
 
-            return holder(user.or(() -> group).orElseThrow(), group.isPresent())
+            return lookup.find(user.or(() -> group).orElseThrow(), group.isPresent())
                     .thenCompose(holder -> toChange.apply(holder, names)
                             .thenCompose(change -> holder.apply(change).thenApply(done -> changed(holder, change))))
                     .thenCompose(changed -> request.respondEncrypted(AdminResponses.object()
@@ -142,7 +177,12 @@ final class AttachmentCalls {
     CompletionStage<HttpResponse> set(AdminRequest request) {
         List<String> names = split(request.parameters("policyName"));
         boolean isGroup = request.parameter("isGroup").filter("true"::equals).isPresent();
-        return holder(request.requireParameter("userOrGroup"), isGroup)
+        String name = request.requireParameter("userOrGroup");
+        return ldap.people()
+                .isInDirectory(name, isGroup)
+                .thenCompose(isInDirectory -> !isInDirectory
+                        ? holderWithMapping(name, isGroup)
+                        : names.isEmpty() ? ldap.findToDetach(name, isGroup) : ldap.find(name, isGroup))
                 .thenCompose(holder -> Stages.inSequence(names, canned::resolve)
                         .thenApply(Set::copyOf)
                         .thenCompose(wanted -> {
@@ -153,6 +193,16 @@ final class AttachmentCalls {
                             return holder.apply(new Change<>(wanted, unwanted));
                         }))
                 .thenApply(done -> AdminResponses.OK);
+    }
+
+    /** Includes the mapping of a person's DN, so that a revocation does not miss it. */
+    private CompletionStage<Holder> holderWithMapping(String name, boolean isGroup) {
+        return isGroup || !ldap.people().isConfigured()
+                ? holder(name, isGroup)
+                : directory
+                        .user(name)
+                        .thenCompose(user ->
+                                user.isFromDirectory() ? ldap.of(LdapMappings.dnOf(user)) : holder(name, false));
     }
 
     private CompletionStage<Holder> holder(String name, boolean isGroup) {
@@ -172,29 +222,46 @@ final class AttachmentCalls {
 
     /** Lists the policies of the named users and groups, and the holders of the named policies or else of all. */
     CompletionStage<HttpResponse> entities(AdminRequest request) {
-        CompletionStage<List<Entity>> allUsers = directory.mapAllUsers(
-                user -> new Entity(user.name().value(), MinioPolicies.minioNames(user), user.groups()));
-        return allUsers.thenCombine(policies.listGroups(), (users, groups) -> entities(request, users, groups))
+        CompletionStage<List<Entity>> allUsers = directory.mapAllUsers(user -> new Entity(
+                user.name().value(),
+                MinioPolicies.minioNames(user),
+                user.groups().stream().map(GroupName::value).toList()));
+        CompletionStage<List<Entity>> allGroups = policies.listGroups()
+                .thenApply(all -> all.stream()
+                        .map(group ->
+                                new Entity(group.name().value(), MinioPolicies.minioNames(group.policies()), List.of()))
+                        .toList());
+        return allUsers.thenCombine(
+                        allGroups,
+                        (users, groups) -> entities(
+                                request, users, groups, request.parameters("user"), request.parameters("group")))
                 .thenCompose(request::respondEncrypted);
     }
 
-    private ObjectNode entities(AdminRequest request, List<Entity> users, List<GroupInfo> allGroups) {
-        List<Entity> groups = allGroups.stream()
-                .map(group -> new Entity(group.name().value(), MinioPolicies.minioNames(group.policies()), Set.of()))
-                .toList();
+    CompletionStage<HttpResponse> ldapEntities(AdminRequest request) {
+        return ldap.list(request.parameters("user"), request.parameters("group"))
+                .thenApply(found ->
+                        entities(request, found.users(), found.groups(), found.namedUsers(), found.namedGroups()))
+                .thenCompose(request::respondEncrypted);
+    }
+
+    private ObjectNode entities(
+            AdminRequest request,
+            List<Entity> users,
+            List<Entity> groups,
+            List<String> namedUsers,
+            List<String> namedGroups) {
         ObjectNode result =
                 AdminResponses.object().put("timestamp", clock.instant().toString());
         ArrayNode userMappings = result.putArray("userMappings");
-        for (Entity user : named(users, request.parameters("user"))) {
-            List<String> memberships =
-                    user.groups().stream().map(GroupName::value).toList();
+        for (Entity user : named(users, namedUsers)) {
             ObjectNode mapping = mapping("user", user);
-            named(groups, memberships)
+            named(groups, user.groups())
                     .forEach(group -> mapping.withArray("memberOfMappings").add(mapping("group", group)));
             userMappings.add(mapping);
         }
         ArrayNode groupMappings = result.putArray("groupMappings");
-        named(groups, request.parameters("group")).forEach(group -> groupMappings.add(mapping("group", group)));
+        named(groups, namedGroups).forEach(group -> groupMappings.add(mapping("group", group)));
 
         Set<String> attached = Stream.concat(users.stream(), groups.stream())
                 .flatMap(entity -> entity.policies().stream())

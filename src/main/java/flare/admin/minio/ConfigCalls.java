@@ -8,6 +8,7 @@ import flare.http.GuardHeaders;
 import flare.model.Fault;
 import flare.model.FlareException;
 import flare.model.target.TargetName;
+import flare.s3.AdminPaths;
 import flare.util.Stages;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
@@ -56,9 +57,10 @@ record ConfigCalls(MinioAdminApi.Backend backend, MinioBehavior minio) {
         if (!line.isTarget()) {
             throw new FlareException(
                     Fault.NOT_IMPLEMENTED,
-                    "This server is Flare, which cannot change '" + line.subsystem()
-                            + "' with mc. Use a variable such as MINIO_API_CORS_ALLOW_ORIGIN or MINIO_SITE_REGION"
-                            + " (docs/from-minio.md)");
+                    "This server is Flare, which cannot change '" + line.subsystem() + "' with mc. "
+                            + (line.subsystem().equals("identity_ldap")
+                                    ? AdminPaths.LDAP_ADVICE
+                                    : "Use a variable such as MINIO_API_CORS_ALLOW_ORIGIN or MINIO_SITE_REGION (docs/from-minio.md)"));
         }
         if (!minio.has(MinioBehavior.Rule.TARGET_CONFIGURATION)) {
             throw new FlareException(

@@ -11,7 +11,7 @@ final class Delegation {
 
     /** Returns the actions that the caller needs in addition to one of {@link #actionsOf}. */
     static List<DelegatedAction> furtherActionsOf(AdminCall call, S3Request head) {
-        boolean listsAllUsers = call.path().equals("list-access-keys-bulk")
+        boolean listsAllUsers = call.path().endsWith("list-access-keys-bulk")
                 && head.target().query().stream()
                         .anyMatch(parameter -> parameter.name().equals("all")
                                 && parameter.value().equals("true"));
@@ -37,11 +37,19 @@ final class Delegation {
             case "idp/builtin/policy/attach", "idp/builtin/policy/detach" ->
                 List.of(DelegatedAction.ATTACH_USER_OR_GROUP_POLICY, DelegatedAction.UPDATE_POLICY_ASSOCIATION);
             case "set-user-or-group-policy" -> List.of(DelegatedAction.ATTACH_USER_OR_GROUP_POLICY);
-            case "add-service-account" -> List.of(DelegatedAction.CREATE_SERVICE_ACCOUNT);
+            case "idp/ldap/policy/attach", "idp/ldap/policy/detach" ->
+                List.of(DelegatedAction.UPDATE_POLICY_ASSOCIATION);
+            case "idp/ldap/policy-entities" ->
+                List.of(DelegatedAction.LIST_USER_POLICIES, DelegatedAction.LIST_USERS, DelegatedAction.LIST_GROUPS);
+            case "add-service-account", "idp/ldap/add-service-account" ->
+                List.of(DelegatedAction.CREATE_SERVICE_ACCOUNT);
             case "update-service-account" -> List.of(DelegatedAction.UPDATE_SERVICE_ACCOUNT);
             case "delete-service-account" -> List.of(DelegatedAction.REMOVE_SERVICE_ACCOUNT);
-            case "info-service-account", "info-access-key", "list-service-accounts", "list-access-keys-bulk" ->
-                List.of(DelegatedAction.LIST_SERVICE_ACCOUNTS);
+            case "info-service-account",
+                    "info-access-key",
+                    "list-service-accounts",
+                    "list-access-keys-bulk",
+                    "idp/ldap/list-access-keys-bulk" -> List.of(DelegatedAction.LIST_SERVICE_ACCOUNTS);
             case "set-bucket-quota" -> List.of(DelegatedAction.SET_BUCKET_QUOTA);
             case "get-bucket-quota" -> List.of(DelegatedAction.GET_BUCKET_QUOTA);
             case "set-config-kv" -> List.of(DelegatedAction.CONFIG_UPDATE);

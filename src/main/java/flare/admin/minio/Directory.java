@@ -9,6 +9,7 @@ import flare.model.user.UserInfo;
 import flare.model.user.UserName;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
@@ -47,6 +48,23 @@ final class Directory {
         return users.find(userName(name))
                 .thenApply(found -> found.orElseThrow(
                         () -> new FlareException(Fault.NO_SUCH_USER, "User '" + name + "' does not exist")));
+    }
+
+    /** Returns true if the name means root, a group or a user of Flare, rather than an entry of the LDAP directory. */
+    CompletionStage<Boolean> isLocal(String name, boolean isGroup) {
+        if (isGroup) {
+            return users.policies()
+                    .listGroups()
+                    .thenApply(all ->
+                            all.stream().anyMatch(group -> group.name().value().equals(name)));
+        }
+        // The user of a person has another name than the person if the login name was taken.
+        return name.equals(rootAccessKey) || !UserName.isValid(name)
+                ? CompletableFuture.completedFuture(name.equals(rootAccessKey))
+                : users.find(new UserName(name))
+                        .thenApply(found -> found.filter(
+                                        user -> !user.isFromDirectory() || !LdapPeople.isNamed(user, name))
+                                .isPresent());
     }
 
     CompletionStage<GroupInfo> group(String name) {

@@ -1,5 +1,6 @@
 package flare.admin.minio;
 
+import flare.admin.identity.GroupAdministration;
 import flare.auth.iam.PolicyService;
 import flare.model.user.Change;
 import flare.model.user.GroupInfo;
@@ -42,6 +43,7 @@ final class GroupCalls {
     }
 
     private CompletionStage<Void> remove(GroupName group, List<UserInfo> members) {
+        members.forEach(user -> GroupAdministration.requireRemovable(user, group));
         return members.isEmpty()
                 ? policies.removeGroup(group)
                 : directory

@@ -50,22 +50,23 @@ final class KeyCalls {
         this.clock = clock;
     }
 
-    CompletionStage<HttpResponse> add(AdminRequest request) {
+    /** @param forPerson true if the owner must be a person from the LDAP directory */
+    CompletionStage<HttpResponse> add(AdminRequest request, boolean forPerson) {
         return request.decryptFields()
-                .thenCompose(fields -> accounts.add(
-                        request,
-                        fields.text("targetUser"),
-                        new NewKey(
-                                fields.text(ACCESS_KEY).orElse(null),
-                                fields.text("secretKey").orElse(null),
-                                fields.text("name").orElse(null),
-                                fields.time("expiration")
-                                        .flatMap(KeyCalls::expiry)
-                                        .orElse(null),
-                                fields.node("policy")
-                                        .flatMap(policy ->
-                                                limit(policy, accounts.owner(request, fields.text("targetUser"))))
-                                        .orElse(null))))
+                .thenCompose(fields -> accounts.findNewOwner(request, fields.text("targetUser"), forPerson)
+                        .thenCompose(owner -> accounts.add(
+                                request,
+                                owner,
+                                new NewKey(
+                                        fields.text(ACCESS_KEY).orElse(null),
+                                        fields.text("secretKey").orElse(null),
+                                        fields.text("name").orElse(null),
+                                        fields.time("expiration")
+                                                .flatMap(KeyCalls::expiry)
+                                                .orElse(null),
+                                        fields.node("policy")
+                                                .flatMap(policy -> limit(policy, owner))
+                                                .orElse(null)))))
                 .thenCompose(issued -> {
                     issued.recordIn(request.head().audit());
                     ObjectNode response = AdminResponses.object();
@@ -159,7 +160,10 @@ final class KeyCalls {
                                             .toString())
                                     .orElse(""))
                     .put("userType", "Service Account")
-                    .put("userProvider", "builtin");
+                    .put("userProvider", holder.user().isFromDirectory() ? "ldap" : "builtin");
+            holder.user()
+                    .directoryAccount()
+                    .ifPresent(account -> info.putObject("ldapSpecificInfo").put("username", account.name()));
             if (holder.key().expires().isEmpty()) {
                 info.remove("expiration");
             }
@@ -169,25 +173,33 @@ final class KeyCalls {
 
     /** As in MinIO, an unknown user has no accounts. */
     CompletionStage<HttpResponse> list(AdminRequest request) {
-        return accounts.of(request, request.parameter("user")).thenCompose(found -> {
+        return accounts.of(request, request.parameter("user"), false).thenCompose(found -> {
             ObjectNode response = AdminResponses.object();
             ArrayNode listed = response.putArray("accounts");
-            found.ifPresent(user -> user.keys().forEach(key -> listed.add(describe(user.parent(), key))));
+            found.forEach(user -> user.keys().forEach(key -> listed.add(describe(user.parent(), key))));
             return request.respondEncrypted(response);
         });
     }
 
     /** Lists the accounts of several users. Temporary credentials are not stored, so they cannot be listed. */
     CompletionStage<HttpResponse> listByUser(AdminRequest request) {
+        return list(request, "users", false);
+    }
+
+    CompletionStage<HttpResponse> listByPerson(AdminRequest request) {
+        return list(request, "userDNs", true);
+    }
+
+    private CompletionStage<HttpResponse> list(AdminRequest request, String parameter, boolean onlyPeople) {
         String type = request.parameter("listType").orElse("all");
         boolean withKeys = type.equals("all") || type.equals("svcacc-only");
         boolean withEveryUser = type.equals("all") || type.equals("users-only");
-        return selectedUsers(request).thenCompose(users -> {
+        return selectedUsers(request, parameter, onlyPeople).thenCompose(users -> {
             ObjectNode byUser = AdminResponses.object();
             for (OfUser user : users) {
                 List<UserKey> keys = withKeys ? user.keys() : List.of();
                 if (withEveryUser || !keys.isEmpty()) {
-                    ArrayNode listed = byUser.putObject(user.parent()).putArray("serviceAccounts");
+                    ArrayNode listed = byUser.withObjectProperty(user.parent()).withArrayProperty("serviceAccounts");
                     keys.forEach(key -> listed.add(describe(user.parent(), key)));
                 }
             }
@@ -195,15 +207,19 @@ final class KeyCalls {
         });
     }
 
-    private CompletionStage<List<OfUser>> selectedUsers(AdminRequest request) {
+    private CompletionStage<List<OfUser>> selectedUsers(AdminRequest request, String parameter, boolean onlyPeople) {
         if (request.parameter("all").filter("true"::equals).isPresent()) {
-            return accounts.ofAllUsers(request);
+            return accounts.ofAllUsers(request, onlyPeople);
         }
-        List<Optional<String>> named =
-                request.parameters("users").stream().map(Optional::of).toList();
+        List<Optional<String>> named = request.parameters(parameter).stream()
+                .distinct()
+                .map(Optional::of)
+                .toList();
         return Stages.inSequence(
-                        named.isEmpty() ? List.of(Optional.<String>empty()) : named, name -> accounts.of(request, name))
-                .thenApply(found -> found.stream().flatMap(Optional::stream).toList());
+                        named.isEmpty() ? List.of(Optional.<String>empty()) : named,
+                        name -> accounts.of(request, name, onlyPeople))
+                .thenApply(
+                        found -> found.stream().flatMap(List::stream).distinct().toList());
     }
 
     /** Always includes the expiration, because mc crashes on a listed account without one. */

@@ -80,12 +80,18 @@ public final class MinioAdminApi implements MinioAdminHandler {
         IdentityAdministration identity = backend.identity();
         Directory directory = new Directory(users, root.accessKey().text());
         CannedPolicies canned = new CannedPolicies(users.policies(), minio);
+        LdapPeople people = new LdapPeople(identity.ldap(), directory);
         this.calls = AdminCall.all(
                 new UserCalls(users, identity.users(), directory),
                 new GroupCalls(users.policies(), directory),
                 new PolicyCalls(users.policies(), identity.policies(), canned),
-                new AttachmentCalls(users.policies(), canned, directory, clock),
-                new KeyCalls(new ServiceAccounts(users, identity, directory, minio), clock),
+                new AttachmentCalls(
+                        users.policies(),
+                        canned,
+                        directory,
+                        new LdapMappings(people, users.policies(), directory),
+                        clock),
+                new KeyCalls(new ServiceAccounts(users, identity, directory, people, minio), clock),
                 new KmsCalls(backend.keys()),
                 new ServerCalls(backend.space(), backend.targets(), settings.region(), clock),
                 new ConfigCalls(backend, minio),
@@ -120,7 +126,10 @@ public final class MinioAdminApi implements MinioAdminHandler {
         boolean administrator = mayAdminister(call, caller, head, head.arrived());
         if (!call.isReadOnly() && !caller.mayManageKeys()) {
             // Invariant A3: such a credential could otherwise create one without its restrictions.
-            throw denied("temporary credentials and keys with a limit or an expiry cannot make changes with this API");
+            throw denied("temporary credentials and keys with a limit or an expiry cannot make changes with this API"
+                    + (call.path().endsWith("add-service-account")
+                            ? ". Log in to the console to create a key, or ask an administrator"
+                            : ""));
         }
         if (!administrator && !call.forOwnKeys()) {
             throw denied("this requires the flare:Administer permission, which the policy consoleAdmin grants"

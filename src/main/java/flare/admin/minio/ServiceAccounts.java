@@ -4,6 +4,7 @@ import flare.admin.identity.IdentityAdministration;
 import flare.admin.json.user.IssuedKey;
 import flare.admin.json.user.NewKey;
 import flare.admin.json.user.NewUser;
+import flare.auth.iam.Principal;
 import flare.auth.iam.RootKeys;
 import flare.auth.iam.UserService;
 import flare.auth.iam.UserService.KeyHolder;
@@ -13,6 +14,7 @@ import flare.model.Fault;
 import flare.model.FlareException;
 import flare.model.Origin;
 import flare.model.user.AccessKeyText;
+import flare.model.user.DirectoryAccount;
 import flare.model.user.PolicyName;
 import flare.model.user.UserInfo;
 import flare.model.user.UserKey;
@@ -37,18 +39,53 @@ final class ServiceAccounts {
     private final UserService users;
     private final IdentityAdministration identity;
     private final Directory directory;
+    private final LdapPeople people;
     private final MinioBehavior minio;
 
-    ServiceAccounts(UserService users, IdentityAdministration identity, Directory directory, MinioBehavior minio) {
+    ServiceAccounts(
+            UserService users,
+            IdentityAdministration identity,
+            Directory directory,
+            LdapPeople people,
+            MinioBehavior minio) {
+        this.people = people;
         this.minio = minio;
         this.users = users;
         this.identity = identity;
         this.directory = directory;
     }
 
-    /** @param parent the user's name, or empty for the caller */
-    CompletionStage<IssuedKey> add(AdminRequest request, Optional<String> parent, NewKey key) {
-        UserName owner = owner(request, parent);
+    /**
+     * Returns the user that gets a new key. Only a request by an administrator reaches the LDAP directory.
+     *
+     * @param parent the name of a user, the login name or DN of a person, or empty for the caller
+     */
+    CompletionStage<UserName> findNewOwner(AdminRequest request, Optional<String> parent, boolean forPerson) {
+        if (forPerson && parent.isEmpty() && caller(request).isEmpty()) {
+            throw new FlareException(
+                    Fault.NO_SUCH_USER, "You are not a user of the LDAP directory. Name the person who gets the key");
+        }
+        return isOtherPerson(request, parent, forPerson)
+                .thenCompose(isOther -> isOther
+                        ? people.admit(parent.orElseThrow()).thenApply(UserInfo::name)
+                        : CompletableFuture.completedFuture(owner(request, parent)));
+    }
+
+    private CompletionStage<Boolean> isOtherPerson(AdminRequest request, Optional<String> parent, boolean onlyPeople) {
+        if (parent.isEmpty() || !request.administrator()) {
+            return CompletableFuture.completedFuture(false);
+        }
+        return onlyPeople ? CompletableFuture.completedFuture(true) : people.isInDirectory(parent.get(), false);
+    }
+
+    /** Returns the caller, if that is a person from the LDAP directory. */
+    private Optional<UserInfo> caller(AdminRequest request) {
+        return request.caller() instanceof Principal.User user && people.isConfigured()
+                ? Optional.of(user.info()).filter(UserInfo::isFromDirectory)
+                : Optional.empty();
+    }
+
+    CompletionStage<IssuedKey> add(AdminRequest request, UserName owner, NewKey key) {
         if (owner.value().equals(key.accessKey())) {
             throw new FlareException(
                     Fault.INVALID_ARGUMENT, "The access key of a service account must differ from its user's name");
@@ -104,20 +141,34 @@ final class ServiceAccounts {
         return users.removeKey(holder.user().id(), holder.key().accessKey());
     }
 
-    /** Returns empty if the user does not exist. */
-    CompletionStage<Optional<OfUser>> of(AdminRequest request, Optional<String> parent) {
-        UserName owner = owner(request, parent);
-        Optional<OfUser> missing =
-                owner.equals(ROOT_KEYS) ? Optional.of(new OfUser(directory.rootName(), List.of())) : Optional.empty();
-        return users.find(owner).thenApply(user -> user.map(this::of).or(() -> missing));
+    /** Returns an empty list if the user does not exist. */
+    CompletionStage<List<OfUser>> of(AdminRequest request, Optional<String> parent, boolean onlyPeople) {
+        return isOtherPerson(request, parent, onlyPeople).thenCompose(isOther -> {
+            if (isOther) {
+                return people.findUsers(parent.orElseThrow())
+                        .thenApply(found -> found.stream().map(this::of).toList());
+            }
+            UserName owner = owner(request, parent);
+            List<OfUser> missing = owner.equals(ROOT_KEYS) && !onlyPeople
+                    ? List.of(new OfUser(directory.rootName(), List.of()))
+                    : List.of();
+            return users.find(owner)
+                    .thenApply(found -> of(found, onlyPeople).map(List::of).orElse(missing));
+        });
     }
 
-    CompletionStage<List<OfUser>> ofAllUsers(AdminRequest request) {
+    private Optional<OfUser> of(Optional<UserInfo> found, boolean onlyPeople) {
+        return found.filter(user -> !onlyPeople || user.isFromDirectory()).map(this::of);
+    }
+
+    CompletionStage<List<OfUser>> ofAllUsers(AdminRequest request, boolean onlyPeople) {
         if (!request.administrator()) {
             // mc lists the caller's own keys instead if it gets exactly this message.
             throw new FlareException(Fault.ACCESS_DENIED, "Access Denied.");
         }
-        return directory.mapAllUsers(this::of);
+        return directory
+                .mapAllUsers(user -> of(Optional.of(user), onlyPeople))
+                .thenApply(all -> all.stream().flatMap(Optional::stream).toList());
     }
 
     private OfUser of(UserInfo user) {
@@ -131,11 +182,17 @@ final class ServiceAccounts {
     String parentOf(UserInfo user) {
         return user.name().equals(ROOT_KEYS)
                 ? directory.rootName()
-                : user.name().value();
+                : user.directoryAccount()
+                        .map(DirectoryAccount::dn)
+                        .orElse(user.name().value());
     }
 
-    UserName owner(AdminRequest request, Optional<String> parent) {
-        UserName owner = parent.map(name -> name.equals(directory.rootName()) ? ROOT_KEYS : directory.userName(name))
+    private UserName owner(AdminRequest request, Optional<String> parent) {
+        UserName owner = parent.filter(name -> request.administrator()
+                        || caller(request)
+                                .filter(user -> LdapPeople.isNamed(user, name))
+                                .isEmpty())
+                .map(name -> name.equals(directory.rootName()) ? ROOT_KEYS : directory.userName(name))
                 .or(request::callerName)
                 .orElse(ROOT_KEYS);
         if (!mayManage(request, owner)) {
@@ -151,6 +208,6 @@ final class ServiceAccounts {
     }
 
     private static boolean isServiceAccount(UserInfo user, UserKey key) {
-        return !key.accessKey().equals(user.name().value());
+        return user.isFromDirectory() || !key.accessKey().equals(user.name().value());
     }
 }

@@ -62,6 +62,12 @@ final class UserCalls {
 
     /** Keeps the name, expiry and limit of the key. */
     private CompletionStage<Void> replaceSecret(UserInfo user, AccessCredentials credentials) {
+        if (user.isFromDirectory()) {
+            throw new FlareException(
+                    Fault.CONFLICT,
+                    "User '" + user.name()
+                            + "' is a person from the LDAP directory. Choose another name, or give that person a key with `mc idp ldap accesskey create`");
+        }
         return users.findAccessKey(credentials.accessKey()).thenCompose(found -> {
             if (found.filter(holder -> holder.user().id().equals(user.id())
                             && holder.key().credentials().equals(credentials))
@@ -106,7 +112,7 @@ final class UserCalls {
     private static ObjectNode describe(UserInfo user) {
         return AdminResponses.object()
                 .put("policyName", String.join(",", MinioPolicies.minioNames(user)))
-                .put("status", user.enabled() ? "enabled" : "disabled")
+                .put("status", user.isActive() ? "enabled" : "disabled")
                 .put("updatedAt", user.created().toString())
                 .set("memberOf", AdminResponses.strings(user.groups()));
     }

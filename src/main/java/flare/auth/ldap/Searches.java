@@ -82,6 +82,21 @@ public final class Searches implements AutoCloseable {
         return read(dn).flatMap(entry -> confirm(entry, name));
     }
 
+    /** Returns the only person with a login name or a DN. */
+    public Optional<Person> findByNameOrDn(String text) {
+        if (LdapSyntax.isDn(text)) {
+            return findByDn(text, LdapSyntax.firstValue(text));
+        }
+        List<Person> found = findByName(text);
+        return found.size() == 1 ? Optional.of(found.getFirst()) : Optional.empty();
+    }
+
+    /** Distinguishes a person from a group. The entry must exist only if the bases of users and groups overlap. */
+    public boolean isPerson(String dn) {
+        return isBelow(LdapKey.USER_BASE, dn)
+                && (!isBelow(LdapKey.GROUP_BASE, dn) || findByNameOrDn(dn).isPresent());
+    }
+
     /** Returns the person with a stored account, even after a change of the name or the DN. */
     Optional<Person> findAgain(DirectoryAccount account) {
         return findByName(account.name()).stream()
@@ -96,10 +111,7 @@ public final class Searches implements AutoCloseable {
 
     /** Returns the canonical DN of an entry, if the entry exists and is below the base of users or of groups. */
     public Optional<String> findDn(String dn) {
-        DN parsed = LdapSyntax.parseDn(dn);
-        return Stream.of(LdapKey.USER_BASE, LdapKey.GROUP_BASE)
-                        .flatMap(key -> bases(key).stream())
-                        .anyMatch(base -> base.isAncestorOf(parsed, true))
+        return isBelow(LdapKey.USER_BASE, dn) || isBelow(LdapKey.GROUP_BASE, dn)
                 ? read(dn).map(entry -> LdapSyntax.canonicalDn(entry.getDN()))
                 : Optional.empty();
     }
@@ -144,6 +156,10 @@ public final class Searches implements AutoCloseable {
     private Filter groupFilter(Person person) {
         String template = settings.groupFilter().orElse(person.isInActiveDirectory() ? NESTED_MEMBER : ANY_MEMBER);
         return LdapSyntax.filter(template, person.name(), person.entryDn());
+    }
+
+    private boolean isBelow(LdapKey key, String dn) {
+        return bases(key).stream().anyMatch(base -> base.isAncestorOf(LdapSyntax.parseDn(dn), true));
     }
 
     private List<DN> bases(LdapKey key) {

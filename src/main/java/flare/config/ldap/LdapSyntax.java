@@ -43,6 +43,16 @@ public final class LdapSyntax {
                 .toMinimallyEncodedString();
     }
 
+    /** Returns a form that is the same for all spellings of a DN. */
+    public static String normalizedDn(String text) {
+        return parseDn(text).toNormalizedString();
+    }
+
+    /** Returns {@code staff} for {@code cn=staff,dc=example}. */
+    public static String firstValue(String dn) {
+        return parseDn(dn).getRDN().getAttributeValues()[0];
+    }
+
     /** Parses DNs that are separated by semicolons. */
     public static List<DN> parseBases(String text) {
         return Stream.of(text.split("(?<!\\\\);"))
