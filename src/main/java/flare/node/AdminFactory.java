@@ -12,6 +12,7 @@ import flare.admin.ServingCheck;
 import flare.admin.SettingsAdministration;
 import flare.admin.backup.BackupAdministration;
 import flare.admin.identity.IdentityAdministration;
+import flare.admin.identity.LdapAdministration;
 import flare.admin.json.NodeHealth;
 import flare.admin.replication.ReplicationAdministration;
 import flare.admin.userimport.UserImporter;
@@ -106,6 +107,7 @@ final class AdminFactory {
                 parts.declarations(),
                 new UserImporter(
                         parts.users(),
+                        new LdapAdministration(parts.directory(), parts.users().policies()),
                         settings.s3().rootAccessKey(),
                         system.dispatchers().lookup(DispatcherSelector.blocking())),
                 parts.keys(),

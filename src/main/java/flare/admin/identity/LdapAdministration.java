@@ -24,7 +24,7 @@ public final class LdapAdministration {
     private final Optional<LdapDirectory> directory;
     private final PolicyService policies;
 
-    LdapAdministration(Optional<LdapDirectory> directory, PolicyService policies) {
+    public LdapAdministration(Optional<LdapDirectory> directory, PolicyService policies) {
         this.directory = directory;
         this.policies = policies;
     }

@@ -48,8 +48,7 @@ record LdapMappings(LdapPeople people, PolicyService policies, Directory directo
                 .search(searches -> isGroup
                         ? Optional.of(name)
                                 .filter(LdapSyntax::isDn)
-                                .flatMap(searches::findDn)
-                                .filter(dn -> !searches.isPerson(dn))
+                                .flatMap(searches::findGroupDn)
                                 .orElseThrow(() -> new FlareException(
                                         Fault.NO_SUCH_GROUP,
                                         "The directory has no group with the DN '" + name + "' below "

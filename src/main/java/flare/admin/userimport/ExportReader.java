@@ -153,6 +153,9 @@ final class ExportReader {
                 isEnabled(account),
                 text(account, "parent"),
                 EXTERNAL_CLAIMS.stream().anyMatch(account.path("claims")::has),
+                Optional.of(account.path("claims"))
+                        .filter(claims -> claims.has("ldapUser"))
+                        .map(claims -> text(claims, "ldapUsername")),
                 text(account, "name"),
                 expiry(text(account, "expiration")),
                 Optional.of(account.path("sessionPolicy"))

@@ -44,7 +44,8 @@ final class GroupImport {
                 group.members().forEach(member -> disabledGroupByMember.putIfAbsent(member, name));
             }
             Grants own = policies.resolve(subject, group.enabled() ? attached : List.of());
-            Grants ofMembers = importGroup(name, own, names)
+            Grants ofMembers = chooseName(name, names)
+                    .filter(target -> store(subject, target, own).isPresent())
                     .filter(stored -> importStatus(stored, group.enabled()))
                     .map(stored -> new Grants(Set.of(), Set.of(stored), own.gap()))
                     .orElse(Grants.without(subject));
@@ -65,7 +66,16 @@ final class GroupImport {
         return state(name) == State.IMPORTED;
     }
 
-    private Optional<GroupName> importGroup(String name, Grants grants, Names names) {
+    Optional<GroupInfo> find(GroupName name) {
+        return Optional.ofNullable(existing.get(name));
+    }
+
+    /** Reports a failure. */
+    Optional<GroupName> chooseName(String name) {
+        return chooseName(name, new Names(marks, Set.of(), candidate -> state(new GroupName(candidate))));
+    }
+
+    private Optional<GroupName> chooseName(String name, Names names) {
         String subject = "group " + name;
         Optional<GroupName> target = names.choose(name).map(GroupName::new);
         if (target.isEmpty()) {
@@ -73,11 +83,11 @@ final class GroupImport {
         } else if (!target.get().value().equals(name)) {
             report.difference(subject, Names.explainRenaming(target.get().value()));
         }
-        return target.isPresent() && store(subject, target.get(), grants) ? target : Optional.empty();
+        return target;
     }
 
     /** Disabling only the members would not cover those who join later. */
-    private boolean importStatus(GroupName name, boolean enabled) {
+    boolean importStatus(GroupName name, boolean enabled) {
         String subject = "group " + name;
         GroupInfo stored = existing.get(name);
         if (enabled == (stored == null || stored.isEnabled())) {
@@ -88,7 +98,8 @@ final class GroupImport {
                 : report.disable(subject, "disable the group", () -> service.enableGroup(name, false));
     }
 
-    private boolean store(String subject, GroupName name, Grants grants) {
+    /** Returns the resulting number of policies without the mark, or empty after a failure. */
+    Optional<Integer> store(String subject, GroupName name, Grants grants) {
         GroupInfo stored = existing.get(name);
         Set<PolicyName> wanted = new TreeSet<>(grants.policies());
         wanted.add(marks.groupMark());
@@ -104,7 +115,7 @@ final class GroupImport {
                     subject,
                     "left out, because it would have " + attached.total() + " policies, including " + marks.groupMark()
                             + ". The limit is " + GroupInfo.MAX_POLICIES + ". Merge some of them in MinIO");
-            return false;
+            return Optional.empty();
         }
         if (!attached.addedInFlare().isEmpty()) {
             report.difference(
@@ -117,7 +128,7 @@ final class GroupImport {
         if (isStored && (baseline.exists() || attached.equals(difference))) {
             baseline.save(attached.wantedFacts());
         }
-        return isStored;
+        return Optional.of(attached.total() - 1).filter(count -> isStored);
     }
 
     private State state(GroupName name) {

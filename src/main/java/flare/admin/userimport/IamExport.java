@@ -5,6 +5,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 
 /**
  * The content of MinIO's IAM export. All maps are sorted by name. Names are as in MinIO, and may be invalid in Flare.
@@ -22,6 +23,33 @@ record IamExport(
         Map<String, List<String>> groupPolicies,
         Map<String, List<String>> externalPolicies,
         boolean omitsExpiry) {
+
+    /** Recognizes a DN without a parser, which is optional. The names of other users and groups have no equals sign. */
+    private static boolean isDn(String name) {
+        return name.contains("=");
+    }
+
+    /** Returns the policies of the LDAP directory's groups or people, by DN. */
+    Map<String, List<String>> ldapMappings(boolean ofGroups) {
+        Map<String, List<String>> found = new TreeMap<>(ofGroups ? groupPolicies : externalPolicies);
+        found.entrySet()
+                .removeIf(entry -> !isDn(entry.getKey())
+                        || entry.getValue().isEmpty()
+                        || (ofGroups ? groups : users).containsKey(entry.getKey()));
+        return found;
+    }
+
+    Map<String, ServiceAccount> ldapAccounts() {
+        Map<String, ServiceAccount> found = new TreeMap<>(serviceAccounts);
+        found.values().removeIf(account -> account.ldapName().isEmpty());
+        return found;
+    }
+
+    boolean usesLdap() {
+        return !ldapAccounts().isEmpty()
+                || !ldapMappings(true).isEmpty()
+                || !ldapMappings(false).isEmpty();
+    }
 
     /** A secret key that is not validated yet. It is never printed. */
     static final class Secret {
@@ -43,6 +71,7 @@ record IamExport(
 
     /**
      * @param external true if the parent comes from LDAP or OpenID Connect
+     * @param ldapName the login name as it was typed, if the parent comes from LDAP. Old versions export an empty string.
      * @param policy the JSON of the policy that limits the account, or empty if it has all permissions of its parent
      */
     record ServiceAccount(
@@ -50,6 +79,7 @@ record IamExport(
             boolean enabled,
             String parent,
             boolean external,
+            Optional<String> ldapName,
             String name,
             Optional<Instant> expires,
             Optional<byte[]> policy) {}

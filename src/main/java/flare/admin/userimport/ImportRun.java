@@ -2,12 +2,11 @@ package flare.admin.userimport;
 
 import static flare.admin.userimport.Report.await;
 
+import flare.admin.identity.LdapAdministration;
 import flare.admin.userimport.IamExport.ServiceAccount;
 import flare.auth.iam.UserService;
 import flare.metadata.Query.UserPage;
 import flare.model.CanonicalId;
-import flare.model.Fault;
-import flare.model.FlareException;
 import flare.model.user.UserInfo;
 import flare.model.user.UserName;
 import flare.model.user.UserProfile;
@@ -33,19 +32,22 @@ final class ImportRun {
     private final Report report;
     private final PolicyImport policies;
     private final GroupImport groups;
+    private final LdapImport ldap;
 
-    ImportRun(UserService users, Optional<String> rootAccessKey, Marks marks, Report report) {
+    ImportRun(UserService users, LdapAdministration ldap, Optional<String> rootAccessKey, Marks marks, Report report) {
         this.users = users;
         this.rootAccessKey = rootAccessKey;
         this.marks = marks;
         this.report = report;
         this.policies = new PolicyImport(users.policies(), marks, report);
         this.groups = new GroupImport(users.policies(), policies, marks, report);
+        this.ldap = new LdapImport(users, ldap, rootAccessKey, marks, report);
     }
 
     void run(IamExport export, Optional<String> rootUser) {
-        disableRemovedUsers(export);
-        policies.run(export);
+        Optional<LdapExport> ldapExport = ldap.lookUp(export);
+        disableRemovedUsers(export, ldapExport);
+        policies.run(export, ldapExport.isPresent());
         groups.run(export);
         Map<String, Map<String, ServiceAccount>> byParent = new HashMap<>();
         export.serviceAccounts()
@@ -53,6 +55,7 @@ final class ImportRun {
                         .put(accessKey, account));
         export.users().forEach((name, user) -> importUser(export, name, user, byParent.getOrDefault(name, Map.of())));
         new RootAccounts(users, rootAccessKey, marks, report).run(export, rootUser);
+        ldapExport.ifPresent(found -> ldap.run(export, found, policies, groups));
         reportExternalIdentities(export);
         if (!export.users().isEmpty() || !export.serviceAccounts().isEmpty()) {
             reportGeneralDifferences(export);
@@ -60,7 +63,7 @@ final class ImportRun {
     }
 
     /** Rejects an export that seems to come from another server, because it would disable all imported users. */
-    private void disableRemovedUsers(IamExport export) {
+    private void disableRemovedUsers(IamExport export, Optional<LdapExport> ldapExport) {
         Map<UserName, CanonicalId> removed = new TreeMap<>();
         boolean hasCommonUser = false;
         for (Optional<String> after = Optional.of(""); after.isPresent(); ) {
@@ -75,12 +78,10 @@ final class ImportRun {
             after = page.next();
         }
         if (!removed.isEmpty() && !hasCommonUser) {
-            throw new FlareException(
-                    Fault.CONFLICT,
-                    "The export has none of the users that were imported from the source '" + marks.source()
-                            + "', such as " + removed.keySet().iterator().next() + ". If it comes from another MinIO"
-                            + " server, give it another label with --source, or --user-source for 'flare import'."
-                            + " Otherwise, disable those users first");
+            throw marks.otherServer("users", removed.keySet().iterator().next().value(), "disable those users");
+        }
+        if (!hasCommonUser) {
+            ldapExport.ifPresent(ldap::requireCommonMapping);
         }
         removed.forEach((name, id) -> report.disable(
                 "user " + name,
@@ -121,7 +122,11 @@ final class ImportRun {
         }
 
         Map<String, ServiceAccount> keys = new TreeMap<>(accounts);
-        keys.put(name, new ServiceAccount(user.secret(), true, name, false, "", Optional.empty(), Optional.empty()));
+        keys.values().removeIf(account -> account.ldapName().isPresent());
+        keys.put(
+                name,
+                new ServiceAccount(
+                        user.secret(), true, name, false, Optional.empty(), "", Optional.empty(), Optional.empty()));
         KeyImport.Owner owner =
                 new KeyImport.Owner(id, stored.map(UserInfo::keys).orElse(Map.of()), true);
         new KeyImport(users, rootAccessKey, report, owner).run(keys);
@@ -131,7 +136,11 @@ final class ImportRun {
     }
 
     private boolean isOurs(String subject, UserInfo stored) {
-        if (!marks.isImported(stored)) {
+        if (stored.isFromDirectory()) {
+            report.missing(
+                    subject,
+                    "left out, because a person from the LDAP directory has this name in Flare. Rename the user in MinIO");
+        } else if (!marks.isImported(stored)) {
             report.missing(
                     subject,
                     "left out, because Flare has a user with this name that was not imported from this source. To"
@@ -160,17 +169,18 @@ final class ImportRun {
     }
 
     private void reportExternalIdentities(IamExport export) {
-        reportUnknown("user", export.userPolicies(), export.users());
-        reportUnknown("user", export.externalPolicies(), export.users());
-        reportUnknown("group", export.groupPolicies(), export.groups());
+        reportUnknown("user", export.userPolicies(), export.users(), Map.of());
+        reportUnknown("user", export.externalPolicies(), export.users(), export.ldapMappings(false));
+        reportUnknown("group", export.groupPolicies(), export.groups(), export.ldapMappings(true));
     }
 
-    private void reportUnknown(String kind, Map<String, List<String>> mappings, Map<String, ?> known) {
+    private void reportUnknown(
+            String kind, Map<String, List<String>> mappings, Map<String, ?> known, Map<String, ?> ofLdap) {
         mappings.forEach((name, attached) -> {
-            if (!known.containsKey(name) && !attached.isEmpty()) {
+            if (!known.containsKey(name) && !ofLdap.containsKey(name) && !attached.isEmpty()) {
                 report.missing(
                         kind + " " + name,
-                        "left out, because it comes from LDAP or OpenID Connect. Its policies in MinIO are "
+                        "left out, because it comes from OpenID Connect, or no longer exists. Its policies in MinIO are "
                                 + String.join(", ", attached));
             }
         });

@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 
 /** Imports the access keys of one user, and disables the imported keys that MinIO no longer has. */
 final class KeyImport {
@@ -43,9 +44,25 @@ final class KeyImport {
     private final Optional<String> rootAccessKey;
     private final Report report;
     private final Owner owner;
+    private final Function<String, Baseline> baselines;
     private int keyCount;
 
     KeyImport(UserService users, Optional<String> rootAccessKey, Report report, Owner owner) {
+        this(
+                users,
+                rootAccessKey,
+                report,
+                owner,
+                accessKey -> report.baseline(owner.id().value() + "/" + accessKey));
+    }
+
+    KeyImport(
+            UserService users,
+            Optional<String> rootAccessKey,
+            Report report,
+            Owner owner,
+            Function<String, Baseline> baselines) {
+        this.baselines = baselines;
         this.users = users;
         this.rootAccessKey = rootAccessKey;
         this.report = report;
@@ -103,7 +120,7 @@ final class KeyImport {
             report.missing(subject(accessKey), "left out, because " + obstacle.get());
             return false;
         }
-        Baseline baseline = report.baseline(owner.id().value() + "/" + accessKey);
+        Baseline baseline = baselines.apply(accessKey);
         if (holder.isPresent()) {
             return update(holder.get(), wanted, baseline);
         }

@@ -81,6 +81,16 @@ record Marks(String source) {
         return key.name().filter(name -> name.endsWith(KEY_SUFFIX)).isPresent();
     }
 
+    /** Returns the error for an export that has nothing in common with the previous one. */
+    FlareException otherServer(String kind, String example, String remedy) {
+        return new FlareException(
+                Fault.CONFLICT,
+                "The export has none of the " + kind + " that were imported from the source '" + source + "', such as "
+                        + example
+                        + ". If it comes from another MinIO server, give it another label with --source, or --user-source for 'flare import'."
+                        + " Otherwise, " + remedy + " first");
+    }
+
     private String importedFrom() {
         return ImportedNames.MARK_PREFIX + source;
     }

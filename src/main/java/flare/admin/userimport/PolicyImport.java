@@ -41,11 +41,15 @@ final class PolicyImport {
         this.report = report;
     }
 
-    void run(IamExport export) {
-        if (!export.groups().isEmpty()) {
+    /** @param withLdap true if the mappings of DNs are imported too */
+    void run(IamExport export, boolean withLdap) {
+        if (!export.groups().isEmpty() || (withLdap && export.usesLdap())) {
             storeGroupMark();
         }
-        Set<String> attached = Stream.of(export.userPolicies(), export.groupPolicies())
+        Set<String> attached = Stream.of(
+                        export.userPolicies(),
+                        export.groupPolicies(),
+                        withLdap ? export.ldapMappings(false) : Map.<String, List<String>>of())
                 .flatMap(mappings -> mappings.values().stream())
                 .flatMap(List::stream)
                 .collect(Collectors.toSet());

@@ -46,7 +46,8 @@ final class RootAccounts {
                 !export.users().containsKey(name) && !export.serviceAccounts().containsKey(name));
         Map<String, ServiceAccount> accounts = new TreeMap<>();
         export.serviceAccounts().forEach((accessKey, account) -> {
-            if (export.users().containsKey(account.parent())) {
+            if (export.users().containsKey(account.parent())
+                    || account.ldapName().isPresent()) {
                 return;
             }
             boolean wasImported = stored.flatMap(user -> user.key(accessKey)).isPresent();
@@ -70,7 +71,7 @@ final class RootAccounts {
 
     private static String explainUnknownParent(ServiceAccount account) {
         return account.external()
-                ? "left out, because it belongs to a user of LDAP or OpenID Connect"
+                ? "left out, because it belongs to a user of OpenID Connect"
                 : "left out, because the export has no user " + account.parent() + ". If that is MinIO's root user,"
                         + " use its credentials for 'flare import', or run 'flare user import' with --root-user "
                         + account.parent();

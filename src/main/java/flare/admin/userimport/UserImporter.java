@@ -1,6 +1,7 @@
 package flare.admin.userimport;
 
 import flare.admin.UserImports;
+import flare.admin.identity.LdapAdministration;
 import flare.admin.json.user.UserImportRequest;
 import flare.admin.json.user.UserImportResult;
 import flare.auth.iam.UserService;
@@ -17,9 +18,11 @@ public final class UserImporter implements UserImports {
 
     private final UserService users;
     private final Optional<String> rootAccessKey;
+    private final LdapAdministration ldap;
     private final Executor blocking;
 
-    public UserImporter(UserService users, Optional<String> rootAccessKey, Executor blocking) {
+    public UserImporter(UserService users, LdapAdministration ldap, Optional<String> rootAccessKey, Executor blocking) {
+        this.ldap = ldap;
         this.users = users;
         this.rootAccessKey = rootAccessKey;
         this.blocking = blocking;
@@ -38,7 +41,7 @@ public final class UserImporter implements UserImports {
         Marks marks = new Marks(Objects.requireNonNullElse(request.source(), Marks.DEFAULT_SOURCE));
         IamExport export = ExportReader.read(zip);
         Report report = new Report(dryRun, request.overwrite(), users.importRecords());
-        new ImportRun(users, rootAccessKey, marks, report).run(export, Optional.ofNullable(request.rootUser()));
+        new ImportRun(users, ldap, rootAccessKey, marks, report).run(export, Optional.ofNullable(request.rootUser()));
         return new UserImportResult(
                 dryRun,
                 export.users().size(),

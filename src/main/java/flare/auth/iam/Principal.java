@@ -4,6 +4,7 @@ import flare.model.BucketInfo.Document;
 import flare.model.user.DirectoryAccount;
 import flare.model.user.SharedPolicy;
 import flare.model.user.UserInfo;
+import flare.model.user.UserName;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
@@ -75,6 +76,11 @@ public sealed interface Principal {
             user.info().origin().ifPresent(origin -> {
                 if (origin.isFromDirectory()) {
                     keys.putAll(DirectoryAccount.conditionKeys(origin));
+                    // As in MinIO, this is the login name. No other user can have a name such as "jürgen".
+                    keys.getOrDefault("ldap:username", List.of()).stream()
+                            .filter(name -> !UserName.isValid(name))
+                            .findFirst()
+                            .ifPresent(name -> single.accept("aws:username", name));
                     return;
                 }
                 single.accept("jwt:sub", origin.subject());

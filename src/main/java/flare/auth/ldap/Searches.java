@@ -91,6 +91,11 @@ public final class Searches implements AutoCloseable {
         return found.size() == 1 ? Optional.of(found.getFirst()) : Optional.empty();
     }
 
+    /** Returns the canonical DN of a group. */
+    public Optional<String> findGroupDn(String dn) {
+        return findDn(dn).filter(found -> !isPerson(found));
+    }
+
     /** Distinguishes a person from a group. The entry must exist only if the bases of users and groups overlap. */
     public boolean isPerson(String dn) {
         return isBelow(LdapKey.USER_BASE, dn)

@@ -7,6 +7,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import flare.admin.identity.LdapAdministration;
 import flare.admin.json.user.UserImportRequest;
 import flare.admin.json.user.UserImportResult;
 import flare.admin.json.user.UserImportResult.Entry;
@@ -86,7 +87,11 @@ class UserImporterTest {
     }
 
     private UserImportResult run(Export from, @Nullable String root, @Nullable String source, boolean dryRun) {
-        UserImportResult result = await(new UserImporter(users, Optional.of("flare-root"), Runnable::run)
+        UserImportResult result = await(new UserImporter(
+                        users,
+                        new LdapAdministration(Optional.empty(), users.policies()),
+                        Optional.of("flare-root"),
+                        Runnable::run)
                 .run(new UserImportRequest(from.zip(), root, source), dryRun));
         assertThat(result.toString()).doesNotContain("secret-of-");
         return result;
@@ -196,7 +201,11 @@ class UserImporterTest {
                         new PolicyName("photos"),
                         document("photos").replace("s3:*", "s3:Get*").getBytes(UTF_8)));
 
-        await(new UserImporter(users, Optional.of("flare-root"), Runnable::run)
+        await(new UserImporter(
+                        users,
+                        new LdapAdministration(Optional.empty(), users.policies()),
+                        Optional.of("flare-root"),
+                        Runnable::run)
                 .run(new UserImportRequest(export.zip(), "boss", null, true), false));
 
         assertThat(permissions()).isEqualTo(imported);
@@ -382,8 +391,8 @@ class UserImporterTest {
 
         assertThat(lines(run(export, "anna", null, false), Kind.MISSING))
                 .satisfiesExactly(
-                        line -> assertThat(line).contains("key job", "--root-user boss"),
-                        line -> assertThat(line).contains("key ldap", "LDAP"));
+                        line -> assertThat(line).contains("users and groups of LDAP", "import again"),
+                        line -> assertThat(line).contains("key job", "--root-user boss"));
         assertThat(user("root-keys").keys()).containsOnlyKeys("same-root");
 
         export.remove("svcaccts", "same-root").remove("svcaccts", "ldap");
@@ -422,7 +431,8 @@ class UserImporterTest {
                 .put("users", "cleo", "{'secretKey': 'short'}")
                 .put("stsuser_mappings", "uid=kim", "{'policy': 'photos'}");
 
-        assertThat(subjects(run(), Kind.MISSING)).containsExactly("user a:b?[2J", "key cleo", "user uid=kim");
+        assertThat(subjects(run(), Kind.MISSING))
+                .containsExactly("users and groups of LDAP", "user a:b?[2J", "key cleo");
     }
 
     @Test

@@ -7,7 +7,9 @@ import flare.auth.policy.Policy;
 import flare.auth.policy.minio.PolicyTranslator.Source;
 import flare.model.CanonicalId;
 import flare.model.FlareException;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -23,6 +25,9 @@ final class MinioConditions {
 
     /** In MinIO, a user's id is the user's name. */
     private static final String USER_ID = "aws:userid";
+
+    private static final Set<String> DN_KEYS = Set.of("ldap:user", "ldap:groups");
+    private static final Pattern ESCAPED_LETTERS = Pattern.compile("(?:\\\\[89a-f][0-9a-f])++");
 
     private static final String COPY_SOURCE = "s3:x-amz-copy-source";
 
@@ -84,6 +89,7 @@ final class MinioConditions {
         String key = given.key().equalsIgnoreCase(USER_ID) && !hasFlareIds ? USER_NAME : given.key();
         List<String> values = given.values().stream()
                 .flatMap(value -> translateVariables(value).stream())
+                .map(value -> DN_KEYS.contains(key.toLowerCase(Locale.ROOT)) ? unescapeLetters(value) : value)
                 .sorted()
                 .toList();
         Clause clause = new Clause(given.operator(), key, values);
@@ -98,6 +104,14 @@ final class MinioConditions {
         } else if (!isExact) {
             result.inexact().add(description);
         }
+    }
+
+    /** MinIO writes the non-ASCII letters of a DN as escaped bytes, and Flare does not. */
+    private static String unescapeLetters(String dn) {
+        return ESCAPED_LETTERS
+                .matcher(dn)
+                .replaceAll(found ->
+                        new String(HexFormat.of().withPrefix("\\").parseHex(found.group()), StandardCharsets.UTF_8));
     }
 
     private static boolean tryAdd(ObjectNode kept, Clause clause, String effect) {
