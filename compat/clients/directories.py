@@ -105,15 +105,16 @@ class Site:
         self.directory.stop()
         equal(self.assume_role(user.name, user.password)["Code"], "IDPCommunicationError")
         self.flare("ldap", "test", user.name, fails="MINIO_IDENTITY_LDAP_SERVER_ADDR")
-        wait(lambda: "Cannot check the users from LDAP" in self.warnings())
+        wait(lambda: "Cannot check the users from LDAP" in self.alarms())
         self.expect("write", *both)
         self.directory.start()
         self.expect("write", self.log_in(user))
-        wait(lambda: "LDAP" not in self.warnings())
+        wait(lambda: "LDAP" not in self.alarms())
 
-    def warnings(self) -> str:
+    def alarms(self) -> str:
         token = f"Authorization: Bearer {self.c.environment['FLARE_ADMIN_TOKEN']}"
-        return " ".join(json.loads(self.c.run("curl", "-sS", "-H", token, f"{self.machines[0].admin}/admin/status"))["warnings"])
+        status = json.loads(self.c.run("curl", "-sS", "-H", token, f"{self.machines[0].admin}/admin/status"))
+        return " ".join(worker["alarm"] or "" for worker in status["workers"])
 
     def check_logs(self) -> None:
         logs = "".join(Path(machine.log).read_text() for machine in self.machines)
@@ -165,7 +166,7 @@ def with_openldap(c: Context, stack: contextlib.ExitStack) -> None:
         directory.stop()
         directory.size_limit = 1
         directory.start()
-        wait(lambda: "incomplete" in site.warnings())
+        wait(lambda: "incomplete" in site.alarms())
         site.expect("write", *both)
         equal(site.assume_role("bob", users["bob"].password)["Code"], "IDPCommunicationError")
         directory.size_limit = 500
