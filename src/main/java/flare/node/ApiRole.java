@@ -182,6 +182,7 @@ final class ApiRole {
                 new Cluster(
                         metadata,
                         users,
+                        directory,
                         operator,
                         objects.keys(),
                         adminPort.access().isUsable()),

@@ -2,7 +2,9 @@ package flare.admin.declare;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import flare.admin.identity.LdapAdministration;
 import flare.auth.iam.UserService;
+import flare.auth.ldap.LdapDirectory;
 import flare.auth.policy.Policy;
 import flare.metadata.ChangeCommand;
 import flare.metadata.ChangeQuery;
@@ -69,11 +71,19 @@ public final class Cluster {
 
     private final Metadata metadata;
     private final UserService users;
+    private final LdapAdministration ldap;
     private final LocalClient s3;
     private final EncryptionKeys keys;
     private final boolean canPurgeHistory;
 
-    public Cluster(Metadata metadata, UserService users, LocalClient s3, EncryptionKeys keys, boolean canPurgeHistory) {
+    public Cluster(
+            Metadata metadata,
+            UserService users,
+            Optional<LdapDirectory> directory,
+            LocalClient s3,
+            EncryptionKeys keys,
+            boolean canPurgeHistory) {
+        this.ldap = new LdapAdministration(directory, users.policies());
         this.metadata = metadata;
         this.users = users;
         this.s3 = s3;
@@ -321,6 +331,15 @@ public final class Cluster {
 
     void putPolicy(PolicyName name, byte[] json) {
         await(users.policies().putPolicy(name, json));
+    }
+
+    /** An outage of the directory fails only this change, so that the rest of the declaration is applied. */
+    void link(GroupName name, Optional<String> dn) {
+        try {
+            await(dn.map(wanted -> ldap.link(name, wanted, true)).orElseGet(() -> ldap.unlink(name)));
+        } catch (FlareException e) {
+            throw new FlareException(Fault.CONFLICT, String.valueOf(e.getMessage()), e);
+        }
     }
 
     void putGroup(GroupName name, Change<PolicyName> policies) {

@@ -99,7 +99,8 @@ record Declaration(
         }
     }
 
-    record Group(GroupName name, Optional<Set<PolicyName>> policies) {}
+    /** @param links the normalized DN that the group is linked to, or no DN */
+    record Group(GroupName name, Optional<Set<PolicyName>> policies, Optional<Set<String>> links) {}
 
     /**
      * @param keepsExpiry true if the declaration omits the expiry, and false if it sets or removes the expiry

@@ -38,6 +38,8 @@ record Grant(Kind kind, String holder, String detail) {
         /** The setting {@code public-access-block = none}. */
         UNBLOCKED,
         GROUP_POLICY,
+        /** Exists from feature level 13. */
+        LDAP_LINK,
         INLINE_POLICY,
         ATTACHED_POLICY,
         MEMBERSHIP,
@@ -104,6 +106,7 @@ record Grant(Kind kind, String holder, String detail) {
                         grants.addAll(of(Kind.NAMED_STATEMENT, name).withClauses(Optional.of(json.getBytes(UTF_8)))));
         for (Declaration.Group group : declaration.groups()) {
             group.policies().orElse(Set.of()).forEach(name -> grants.add(of(Kind.GROUP_POLICY, group.name(), name)));
+            group.links().orElse(Set.of()).forEach(dn -> grants.add(of(Kind.LDAP_LINK, group.name(), dn)));
         }
         for (Declaration.User user : declaration.users()) {
             UserName name = user.name();
@@ -137,7 +140,7 @@ record Grant(Kind kind, String holder, String detail) {
     String subject() {
         return switch (kind) {
             case PUBLIC, STATEMENT, UNBLOCKED -> BucketPlanner.subject(new BucketName(holder));
-            case GROUP_POLICY -> GroupPlanner.subject(new GroupName(holder));
+            case GROUP_POLICY, LDAP_LINK -> GroupPlanner.subject(new GroupName(holder));
             case NAMED_STATEMENT -> GroupPlanner.subject(new PolicyName(holder));
             default -> UserPlanner.subject(new UserName(holder));
         };

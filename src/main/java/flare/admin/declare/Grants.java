@@ -57,7 +57,7 @@ record Grants(
                             name -> await(metadata.read(new Query.GetBucket(name)))
                                     .orElse(null));
                 case NAMED_STATEMENT -> policies.add(new PolicyName(grant.holder()));
-                case GROUP_POLICY -> grants.readGroup(service, new GroupName(grant.holder()));
+                case GROUP_POLICY, LDAP_LINK -> grants.readGroup(service, new GroupName(grant.holder()));
                 default ->
                     grants.users.computeIfAbsent(
                             new UserName(grant.holder()),
@@ -112,6 +112,8 @@ record Grants(
                 found.addAll(Grant.of(Grant.Kind.NAMED_STATEMENT, name).withClauses(Optional.of(policy.bytes()))));
         groups.forEach((name, group) ->
                 group.assignedPolicies().forEach(policy -> found.add(Grant.of(Grant.Kind.GROUP_POLICY, name, policy))));
+        groups.forEach((name, group) ->
+                GroupPlanner.linksOf(group).forEach(dn -> found.add(Grant.of(Grant.Kind.LDAP_LINK, name, dn))));
         users.forEach((name, user) -> {
             found.add(Grant.of(user.enabled() ? Grant.Kind.ENABLED : Grant.Kind.DISABLED_USER, name));
             user.policies().forEach((policy, json) -> {
@@ -159,8 +161,9 @@ record Grants(
         Stream<Document> documents = switch (grant.kind()) {
             case GROUP_POLICY, ATTACHED_POLICY ->
                 Stream.of(new PolicyName(grant.detail())).map(policies::get);
-            case MEMBERSHIP ->
-                Stream.ofNullable(groups.get(new GroupName(grant.detail())))
+            case MEMBERSHIP, LDAP_LINK ->
+                Stream.ofNullable(groups.get(
+                                new GroupName(grant.kind() == Grant.Kind.LDAP_LINK ? grant.holder() : grant.detail())))
                         .flatMap(group -> group.assignedPolicies().stream())
                         .map(policies::get);
             case INLINE_POLICY ->

@@ -2,6 +2,7 @@ package flare.admin.declare;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import flare.config.ldap.LdapSyntax;
 import flare.model.BucketInfo.Document;
 import flare.model.user.Change;
 import flare.model.user.GroupInfo;
@@ -31,6 +32,11 @@ final class GroupPlanner {
                 .namedPolicies()
                 .forEach((name, json) -> planPolicy(name, json.getBytes(UTF_8)).ifPresent(changes::add));
         declaration.groups().forEach(group -> planGroup(group).ifPresent(changes::add));
+        declaration
+                .groups()
+                .forEach(group -> group.links()
+                        .flatMap(links -> planLink(group.name(), links))
+                        .ifPresent(changes::add));
         return changes;
     }
 
@@ -64,6 +70,27 @@ final class GroupPlanner {
                 revocation.isEmpty()
                         ? change
                         : change.orRevoke(revocation, cluster -> cluster.putGroup(group.name(), detached)));
+    }
+
+    private Optional<Plan.Change> planLink(GroupName name, Set<String> links) {
+        Set<String> old = Optional.ofNullable(current.groups().get(name))
+                .map(GroupPlanner::linksOf)
+                .orElse(Set.of());
+        Optional<String> dn = links.stream().findAny();
+        Plan.Change change = new Plan.Change(
+                subject(name),
+                dn.map("link to "::concat).orElse("unlink"),
+                cluster -> cluster.link(name, dn),
+                Optional.empty());
+        return Optional.of(
+                        old.isEmpty() || hasDeny(name)
+                                ? change
+                                : change.orRevoke("unlink", cluster -> cluster.link(name, Optional.empty())))
+                .filter(any -> !links.equals(old));
+    }
+
+    static Set<String> linksOf(GroupInfo group) {
+        return group.ldapDn().map(dn -> Set.of(LdapSyntax.normalizedDn(dn))).orElse(Set.of());
     }
 
     /** Changes a user's attached policies and groups in one step, so that no mix of the old and new ones ever applies. */

@@ -95,7 +95,14 @@ final class ManualWithdrawals {
         Optional<Set<PolicyName>> stored =
                 Optional.ofNullable(grants.groups().get(group.name())).map(GroupInfo::assignedPolicies);
         return new Declaration.Group(
-                group.name(), mergeList(Grant.Kind.GROUP_POLICY, group.name(), group.policies(), stored));
+                group.name(),
+                mergeList(Grant.Kind.GROUP_POLICY, group.name(), group.policies(), stored),
+                group.links()
+                        .filter(links -> links.stream()
+                                .noneMatch(dn -> stored.isPresent()
+                                        && isWithheld(
+                                                Grant.of(Grant.Kind.LDAP_LINK, group.name(), dn),
+                                                "The link of group " + group.name()))));
     }
 
     private Declaration.User reduce(Declaration.User user) {

@@ -1,6 +1,8 @@
 package flare.admin.declare;
 
 import flare.config.document.HoconNode;
+import flare.config.ldap.LdapSyntax;
+import flare.model.user.DirectoryAccount;
 import flare.model.user.GroupInfo;
 import flare.model.user.GroupName;
 import flare.model.user.TrustRule;
@@ -19,6 +21,7 @@ final class UserReader {
 
     private static final String POLICIES = "policies";
     private static final String ATTACHED_POLICIES = "attached-policies";
+    private static final String LDAP_DN = "ldap-dn";
     private static final String GROUPS = "groups";
     private static final String TRUST = "trust";
     private static final String KEYS = "keys";
@@ -36,11 +39,22 @@ final class UserReader {
 
     Declaration.Group readGroup(String written, HoconNode node) {
         Map<String, HoconNode> fields = node.fields(
-                List.of(POLICIES),
+                List.of(POLICIES, LDAP_DN),
                 "List a group in the groups of each member, and put double quotes around a name that contains a dot");
         return new Declaration.Group(
                 Values.checked(node, () -> new GroupName(written)),
-                Optional.ofNullable(fields.get(POLICIES)).map(list -> policies.attached(list, GroupInfo.MAX_POLICIES)));
+                Optional.ofNullable(fields.get(POLICIES)).map(list -> policies.attached(list, GroupInfo.MAX_POLICIES)),
+                Optional.ofNullable(fields.get(LDAP_DN)).map(UserReader::readLinks));
+    }
+
+    private static Set<String> readLinks(HoconNode node) {
+        String dn = node.text();
+        return dn.equals("none")
+                ? Set.of()
+                : Values.checked(node, () -> {
+                    DirectoryAccount.checkDn(dn);
+                    return Set.of(LdapSyntax.normalizedDn(dn));
+                });
     }
 
     Declaration.User read(String written, HoconNode node) {

@@ -78,18 +78,24 @@ final class Withdrawals {
             }
         });
         grants.groups().forEach((name, stored) -> {
-            Declaration.Group bare = new Declaration.Group(name, Optional.empty());
-            if (allGroups.getOrDefault(name, bare).policies().isEmpty()) {
-                putIfChanged(
-                        groups,
-                        name,
-                        bare,
-                        group -> new Declaration.Group(
-                                name,
-                                remaining(
-                                        stored.assignedPolicies(),
-                                        policy -> Grant.of(Grant.Kind.GROUP_POLICY, name, policy))));
-            }
+            Declaration.Group bare = new Declaration.Group(name, Optional.empty(), Optional.empty());
+            Declaration.Group declared = allGroups.getOrDefault(name, bare);
+            putIfChanged(
+                    groups,
+                    name,
+                    bare,
+                    group -> new Declaration.Group(
+                            name,
+                            declared.policies().isPresent()
+                                    ? group.policies()
+                                    : remaining(
+                                            stored.assignedPolicies(),
+                                            policy -> Grant.of(Grant.Kind.GROUP_POLICY, name, policy)),
+                            declared.links().isPresent()
+                                    ? group.links()
+                                    : remaining(
+                                            GroupPlanner.linksOf(stored),
+                                            dn -> Grant.of(Grant.Kind.LDAP_LINK, name, dn))));
         });
         grants.users().forEach((name, stored) -> {
             Optional<Declaration.User> declared = Optional.ofNullable(allUsers.get(name));
@@ -256,13 +262,12 @@ final class Withdrawals {
                 kept.add(value);
             } else if (grants.hasDeny(grant)) {
                 kept.add(value);
-                last.add(
-                        new Plan.Change(
-                                grant.subject(),
-                                "withdraw " + value,
-                                cluster -> {},
-                                Optional.of(
-                                        "It is no longer declared, but has a Deny. Declare it again, or declare a list without it")));
+                last.add(new Plan.Change(
+                        grant.subject(),
+                        "withdraw " + value,
+                        cluster -> {},
+                        Optional.of("It is no longer declared, but has a Deny. Declare it again, or declare "
+                                + (grant.kind() == Grant.Kind.LDAP_LINK ? "ldap-dn = none" : "a list without it"))));
             }
         }
         return kept.size() == stored.size() ? Optional.empty() : Optional.of(kept);

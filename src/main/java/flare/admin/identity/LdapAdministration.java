@@ -53,6 +53,11 @@ public final class LdapAdministration {
      * existing keys and sessions before the stage completes.
      */
     public CompletionStage<Void> link(GroupName name, String dn) {
+        return link(name, dn, false);
+    }
+
+    /** @param replaces true if the DN may replace another one */
+    public CompletionStage<Void> link(GroupName name, String dn, boolean replaces) {
         LdapDirectory configured = required();
         FlareException.validated(() -> LdapSyntax.parseDn(dn));
         return search(searches -> searches.findDn(dn))
@@ -61,7 +66,8 @@ public final class LdapAdministration {
                         "The directory has no entry '" + dn + "' below " + LdapKey.GROUP_BASE + " or "
                                 + LdapKey.USER_BASE
                                 + ". Run 'flare ldap test USER' to see the DNs of a person and their groups")))
-                .thenCombine(policies.findGroup(name), (found, group) -> requireUnlinked(group, found))
+                .thenCombine(
+                        policies.findGroup(name), (found, group) -> replaces ? found : requireUnlinked(group, found))
                 .thenCompose(found -> policies.linkGroup(name, Optional.of(found)))
                 .thenCompose(done -> configured.applyLinks());
     }
@@ -71,7 +77,8 @@ public final class LdapAdministration {
         String normalized = LdapSyntax.normalizedDn(dn);
         String ending = "-" + Hashes.sha256Hex(normalized).substring(0, 8);
         return new GroupName(UserName.derive("ldap-" + LdapSyntax.firstValue(normalized), ending)
-                .value());
+                .value()
+                .replace("--", "-"));
     }
 
     /** Removes a group's link, and the members that came from it. */

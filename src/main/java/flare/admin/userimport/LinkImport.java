@@ -74,6 +74,10 @@ final class LinkImport {
         if (stored.isEmpty() && baseline.keepsRemoval(subject)) {
             return true;
         }
+        if (stored.isPresent() && grants.gap().isPresent()) {
+            // The group must not work while it lacks a Deny, even if the import stops halfway.
+            groups.importStatus(name, false);
+        }
         Optional<Integer> count = groups.store(subject, name, grants);
         if (count.isEmpty()
                 && stored.isEmpty()

@@ -61,7 +61,11 @@ class DeclaredIdentityTest {
 
     @SuppressWarnings("NullAway") // Only buckets need the S3 client.
     private Applier applier() {
-        return new Applier(new Cluster(metadata, users(), null, null, true), Optional.of("root"), oidc, Runnable::run);
+        return new Applier(
+                new Cluster(metadata, users(), Optional.empty(), null, null, true),
+                Optional.of("root"),
+                oidc,
+                Runnable::run);
     }
 
     private ApplyResult apply(String text) {
@@ -315,7 +319,7 @@ class DeclaredIdentityTest {
             port.objects.buckets.forking = true;
             Declaration declaration = DeclarationReaderTest.read("buckets.object.lifecycle = 1d, users.anna {}");
             ApplyResult result = new Applier(
-                            new Cluster(metadata, users(), port.operator, null, true),
+                            new Cluster(metadata, users(), Optional.empty(), port.operator, null, true),
                             Optional.of("root"),
                             oidc,
                             Runnable::run)

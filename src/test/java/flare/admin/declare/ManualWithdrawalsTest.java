@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import flare.admin.json.ApplyResult;
 import flare.auth.iam.UserService;
+import flare.auth.ldap.LdapDirectory;
+import flare.auth.ldap.TestDirectory;
+import flare.config.Settings;
 import flare.config.oidc.OidcSettings;
 import flare.metadata.InMemoryMetadata;
 import flare.model.user.Change;
@@ -13,11 +16,13 @@ import flare.model.user.PolicyName;
 import flare.model.user.UserInfo;
 import flare.model.user.UserName;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
 /** Applies a declaration as a start does, after an operator has changed permissions by hand. */
@@ -31,6 +36,7 @@ class ManualWithdrawalsTest {
 
     private final InMemoryMetadata metadata = new InMemoryMetadata();
     private final UserService users = new UserService(metadata, Duration.ofSeconds(5));
+    private Optional<LdapDirectory> directory = Optional.empty();
 
     private static String statement(String effect, String action) {
         return "{\"Effect\": \"%s\", \"Action\": \"s3:%s\", \"Resource\": \"*\"}".formatted(effect, action);
@@ -47,13 +53,47 @@ class ManualWithdrawalsTest {
     @SuppressWarnings("NullAway") // Only buckets need the S3 client.
     private ApplyResult start(String text) {
         Declaration declaration = DeclarationReaderTest.read("name = a\n" + text);
-        Cluster cluster = new Cluster(metadata, users, null, null, true);
+        Cluster cluster = new Cluster(metadata, users, directory, null, null, true);
         return new Applier(cluster, Optional.of("root"), OidcSettings.of(Map.of()), Runnable::run)
                 .applyPossibleChanges(declaration, declaration);
     }
 
     private UserInfo anna() {
         return join(users.find(new UserName("anna"))).orElseThrow();
+    }
+
+    @Test
+    void linksAGroupToTheDirectoryAndWithdrawsTheLink() throws Exception {
+        try (TestDirectory ldap = new TestDirectory()) {
+            ldap.addPerson("anna", "Staff", "Ops");
+            Settings settings = Settings.load(
+                    ldap.settings() + "flare.s3 { root-access-key = root-key, root-secret-key = root-secret }");
+            directory = Optional.of(new LdapDirectory(settings.ldap(), users, InstantSource.system()));
+            String linked = "groups.ops { policies = [readonly], ldap-dn = \"CN=%s, ou=groups, dc=example\" }\n";
+            Supplier<Optional<String>> link =
+                    () -> join(users.policies().findGroup(OPS)).orElseThrow().ldapDn();
+
+            ldap.isDown = true;
+            start(linked.formatted("staff") + "users.anna.groups = [ops]");
+            assertThat(link.get()).isEmpty();
+            assertThat(anna().groups()).containsExactly(OPS);
+            ldap.isDown = false;
+            start(linked.formatted("staff"));
+            assertThat(start(linked.formatted("staff")).changes()).isEmpty();
+            start(linked.formatted("ops"));
+            assertThat(link.get()).contains(TestDirectory.groupDn("Ops"));
+
+            start("groups.ops.policies = [readonly]");
+            assertThat(link.get()).isEmpty();
+
+            start(linked.formatted("ops"));
+            join(users.policies().linkGroup(OPS, Optional.empty()));
+            assertThat(start(linked.formatted("ops")).warnings())
+                    .singleElement()
+                    .asString()
+                    .contains("The link of group ops");
+            assertThat(link.get()).isEmpty();
+        }
     }
 
     @Test
