@@ -140,14 +140,15 @@ class Store:
 
     def secrets(self) -> set[bytes]:
         """Returns the keys and shares that are in the key files."""
-        return {bytes.fromhex(found) for file in self.key_files() for found in re.findall("[0-9a-f]{64}", file.read_text())}
+        texts = [content.decode() for content in self.contents("encryption-key*").values()]
+        return {bytes.fromhex(found) for text in texts for found in re.findall("[0-9a-f]{64}", text)}
 
-    def contents(self) -> dict[Path, bytes]:
+    def contents(self, pattern: str = "*") -> dict[Path, bytes]:
         contents = {}
-        for file in self.home.rglob("*"):
-            # The server may delete a file at any time. The large files are reserves of zeros.
+        for file in self.home.rglob(pattern):
+            # The server may delete a file at any time.
             with contextlib.suppress(FileNotFoundError):
-                if file.is_file() and file.stat().st_size < 100_000_000:
+                if file.is_file():
                     contents[file] = file.read_bytes()
         return contents
 
@@ -180,7 +181,7 @@ def check_outages(c: Context, store: Store, vault: Vault, name: str) -> None:
         vault.start()
         store.start(vault.variables())
         store.check(503)
-        store.flare("status", fails="Vault is sealed")
+        true("Vault is sealed" in store.flare("status"), "flare status lacks the cause")
         store.flare("doctor", fails="Vault is sealed")
         store.flare("encryption", "status", fails="Vault is sealed")
         store.flare("encryption", "rotate-key", "--new-file-key", fails="Vault is sealed")
@@ -199,25 +200,29 @@ def check_outages(c: Context, store: Store, vault: Vault, name: str) -> None:
 
 
 def check_kills(store: Store, vault: Vault) -> None:
-    """Kills the machine that moves the key. The delays cover the time that an undisturbed move takes."""
-    begin = time.monotonic()
-    store.admin("encryption/move?to=vault", "POST")
-    seconds = time.monotonic() - begin
-    rounds = 8 if len(store.machines) == 1 else 4
-    outcomes = []
-    for number in range(rounds):
-        place = "file" if number % 4 == 3 else "vault"
+    """Kills the machine that moves the key: as soon as it has changed a key file, or after a random part of a move's usual time."""
+
+    def names() -> list[str]:
+        return [name for disk in store.disks[store.hosts[0]] for name in os.listdir(disk) if name.startswith("encryption-key")]
+
+    rounds = [(place, at_change) for at_change in (True, False) for place in ("vault", "file")]
+    for place, at_change in rounds:
+        begin = time.monotonic()
         store.admin("encryption/move?to=" + ("vault" if place == "file" else "file"), "POST")
+        seconds, secrets, before = time.monotonic() - begin, store.secrets(), names()
         with concurrent.futures.ThreadPoolExecutor() as pool:
-            pool.submit(store.admin, f"encryption/move?to={place}", "POST")
-            time.sleep(seconds * 1.5 * (number + random.random()) / rounds)
+            move = pool.submit(store.admin, f"encryption/move?to={place}", "POST")
+            if at_change:
+                while names() == before and not move.done():
+                    time.sleep(0.0005)
+            else:
+                time.sleep(seconds * random.random())
             store.machines[0].kill_and_restart()
         store.wait_for(200)
         is_in_vault = store.admin("encryption")["vault"]["inUse"]
-        outcomes.append(is_in_vault == (place == "vault"))
+        print(f"    move to {place}: {'killed' if move.exception() else 'finished'}, key in {'Vault' if is_in_vault else 'files'}")
         if is_in_vault and place == "vault":
-            store.require_no_secret(vault, set())
-    print(f"    {sum(outcomes)} of {rounds} interrupted moves were committed")
+            store.require_no_secret(vault, secrets)
 
 
 def check_store(c: Context, store: Store, vault: Vault, name: str) -> None:
