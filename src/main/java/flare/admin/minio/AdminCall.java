@@ -1,5 +1,6 @@
 package flare.admin.minio;
 
+import flare.admin.json.user.UserImportRequest;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -15,6 +16,8 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
 record AdminCall(
         String method, String path, boolean forOwnKeys, Function<AdminRequest, CompletionStage<HttpResponse>> handler) {
 
+    private static final int MAX_BODY_BYTES = 64 * 1024;
+
     static List<AdminCall> all(
             UserCalls users,
             GroupCalls groups,
@@ -24,7 +27,8 @@ record AdminCall(
             KmsCalls kms,
             ServerCalls server,
             ConfigCalls config,
-            TraceCall trace) {
+            TraceCall trace,
+            ImportCall imports) {
         return List.of(
                 new AdminCall("PUT", "add-user", false, users::add),
                 new AdminCall("DELETE", "remove-user", false, users::remove),
@@ -55,6 +59,8 @@ record AdminCall(
                 new AdminCall("GET", "info-access-key", true, keys::info),
                 new AdminCall("GET", "list-service-accounts", true, keys::list),
                 new AdminCall("GET", "list-access-keys-bulk", true, keys::listByUser),
+                new AdminCall("PUT", ImportCall.PATH, false, imports::run),
+                new AdminCall("PUT", ImportCall.PATH + "-v2", false, imports::run),
                 new AdminCall("POST", "kms/key/create", false, kms::create),
                 new AdminCall("GET", "kms/key/list", false, kms::list),
                 new AdminCall("GET", "kms/key/status", false, kms::status),
@@ -65,6 +71,10 @@ record AdminCall(
                 new AdminCall("GET", "trace", false, trace::stream),
                 new AdminCall("GET", "datausageinfo", false, request -> server.dataUsage()),
                 new AdminCall("GET", "info", false, server::info));
+    }
+
+    int maxBodyBytes() {
+        return path.startsWith(ImportCall.PATH) ? UserImportRequest.MAX_EXPORT_BYTES : MAX_BODY_BYTES;
     }
 
     boolean isReadOnly() {

@@ -198,9 +198,11 @@ record LdapMappings(LdapPeople people, PolicyService policies, Directory directo
 
     private static Listing list(Searches searches, List<Entity> mapped, List<String> users, List<String> groups) {
         Map<String, Entity> byDn = new TreeMap<>();
-        UnaryOperator<String> spell = text -> LdapSyntax.isDn(text) && byDn.containsKey(LdapSyntax.normalizedDn(text))
-                ? byDn.get(LdapSyntax.normalizedDn(text)).name()
-                : text;
+        UnaryOperator<String> spell = text -> Optional.of(text)
+                .filter(LdapSyntax::isDn)
+                .map(dn -> byDn.get(LdapSyntax.normalizedDn(dn)))
+                .map(Entity::name)
+                .orElse(text);
         Consumer<Entity> add = entity -> byDn.merge(LdapSyntax.normalizedDn(entity.name()), entity, Entity::merge);
         mapped.forEach(add);
         List<String> namedUsers = new ArrayList<>();

@@ -3,6 +3,7 @@ package flare.admin.minio;
 import flare.admin.ClusterTrace;
 import flare.admin.KeyAdministration;
 import flare.admin.SpaceAdministration;
+import flare.admin.UserImports;
 import flare.admin.events.TargetAdministration;
 import flare.admin.identity.IdentityAdministration;
 import flare.admin.identity.OwnKeys;
@@ -44,8 +45,6 @@ import org.apache.pekko.util.ByteString;
 /** Serves MinIO's admin API. A request is authenticated and authorized before its body is read or decrypted. */
 public final class MinioAdminApi implements MinioAdminHandler {
 
-    private static final int MAX_BODY_BYTES = 64 * 1024;
-
     /** The limit on calls in progress, which also bounds the queue of {@link BodyCipher}. */
     private static final int MAX_CALLS = 32;
 
@@ -57,7 +56,8 @@ public final class MinioAdminApi implements MinioAdminHandler {
             TargetAdministration targets,
             Function<MinioTarget, CompletionStage<?>> putTarget,
             ClusterTrace trace,
-            KeyAdministration keys) {}
+            KeyAdministration keys,
+            UserImports userImports) {}
 
     private final List<AdminCall> calls;
     private final AdminAuthenticator authenticator;
@@ -95,7 +95,8 @@ public final class MinioAdminApi implements MinioAdminHandler {
                 new KmsCalls(backend.keys()),
                 new ServerCalls(backend.space(), backend.targets(), settings.region(), clock),
                 new ConfigCalls(backend, minio),
-                new TraceCall(backend.trace()));
+                new TraceCall(backend.trace()),
+                new ImportCall(backend.userImports()));
         this.authenticator = new AdminAuthenticator(
                 new Verifier(new Verifier.Rules(CredentialScope.S3, settings.region(), settings.clockSkew(), false)),
                 new UserAccounts(root, users, clock),
@@ -141,7 +142,7 @@ public final class MinioAdminApi implements MinioAdminHandler {
             throw denied("managing your own access keys requires the flare:ManageOwnKeys permission, and a key without"
                     + " a limit or an expiry");
         }
-        return read(sender.content())
+        return read(sender.content(), call.maxBodyBytes())
                 .thenCompose(bytes -> run(
                         call,
                         new AdminRequest(
@@ -179,9 +180,9 @@ public final class MinioAdminApi implements MinioAdminHandler {
                 .whenComplete((response, failure) -> slots.release());
     }
 
-    private CompletionStage<byte[]> read(RequestContent content) {
-        RequestBody.requireAtMost(content.length().orElse(0L), MAX_BODY_BYTES);
-        return content.collect(MAX_BODY_BYTES, materializer).thenApply(ByteString::toArray);
+    private CompletionStage<byte[]> read(RequestContent content, int maxBytes) {
+        RequestBody.requireAtMost(content.length().orElse(0L), maxBytes);
+        return content.collect(maxBytes, materializer).thenApply(ByteString::toArray);
     }
 
     private static FlareException denied(String reason) {

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests the calls of {@code mc idp ldap}. */
 @Tag("slow")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-class MinioLdapTest {
+class LdapCallsTest {
 
     private TestDirectory ldap;
     private Flare flare;
@@ -163,6 +163,8 @@ class MinioLdapTest {
         attacher.callEncrypted("POST", "idp/ldap/policy/attach", "{'policies': ['readonly'], 'user': 'ida'}")
                 .isError(403, "AccessDenied", "admin:UpdatePolicyAssociation");
         attacher.get("idp/ldap/list-access-keys-bulk?all=true").isError(403, "AccessDenied", "Access Denied.");
+        attacher.call("PUT", "import-iam-v2", "").isError(403, "AccessDenied", "flare:Administer");
+        root.call("PUT", "import-iam-v2", "x".repeat(100_000)).isError(400, "InvalidArgument", "not a zip file");
         root.call("PUT", "idp-config/ldap/_", "").isError(501, "NotImplemented", "MINIO_IDENTITY_LDAP_SERVER_ADDR");
     }
 
