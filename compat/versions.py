@@ -42,3 +42,5 @@ GO = {
     "restic": "github.com/restic/restic/cmd/restic@v0.20.0",
     "registry": "github.com/distribution/distribution/v3/cmd/registry@v3.1.5",
 }
+# The library for the LDAP logins in ldap/from_minio.py.
+MINIO_GO = "github.com/minio/minio-go/v7@v7.4.1"
