@@ -10,7 +10,7 @@ from collections.abc import Callable
 from pathlib import Path
 from typing import NamedTuple
 
-from clients.history import start_cluster
+from clients.history import admin, start_cluster
 from context import Context
 from ldap import active_directory, openldap
 from ldap.active_directory import ActiveDirectory
@@ -112,9 +112,8 @@ class Site:
         wait(lambda: "LDAP" not in self.alarms())
 
     def alarms(self) -> str:
-        token = f"Authorization: Bearer {self.c.environment['FLARE_ADMIN_TOKEN']}"
-        status = json.loads(self.c.run("curl", "-sS", "-H", token, f"{self.machines[0].admin}/admin/status"))
-        return " ".join(worker["alarm"] or "" for worker in status["workers"])
+        """Only the leader reports them."""
+        return " ".join(worker["alarm"] or "" for machine in self.machines for worker in admin(self.c, machine, "status")["workers"])
 
     def check_logs(self) -> None:
         logs = "".join(Path(machine.log).read_text() for machine in self.machines)
