@@ -2,6 +2,7 @@ package flare.util;
 
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -14,6 +15,15 @@ public final class Futures {
     /** Returns a copy of the stage that fails with a TimeoutException after the limit. The stage is not affected. */
     public static <T> CompletableFuture<T> withTimeout(CompletionStage<T> stage, Duration limit) {
         return stage.toCompletableFuture().copy().orTimeout(limit.toMillis(), TimeUnit.MILLISECONDS);
+    }
+
+    /** Waits for the stage, and throws the unchecked exception with which it has failed. */
+    public static <T> T join(CompletionStage<T> stage) {
+        try {
+            return stage.toCompletableFuture().join();
+        } catch (CompletionException e) {
+            throw e.getCause() instanceof RuntimeException cause ? cause : e;
+        }
     }
 
     /** Makes the call, and returns any exception that it throws as a failed stage. */

@@ -14,6 +14,7 @@ import flare.model.user.DirectoryAccount;
 import flare.model.user.GroupInfo;
 import flare.model.user.PolicyName;
 import flare.model.user.UserInfo;
+import flare.util.Futures;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -75,7 +76,7 @@ final class LdapTrial {
         String id = person.hasUniqueId()
                 ? person.subject()
                 : "The entry shows no entryUUID or objectGUID, so a new person with this DN would inherit the keys. Let "
-                        + LdapKey.BIND_DN + " read that attribute";
+                        + LdapKey.BIND_DN + " read that attribute before people log in";
         Stream<String> suspension = person.suspension().map(reason -> "Cannot log in, because " + reason).stream();
         return Optional.of(person)
                 .filter(any -> record(
@@ -102,7 +103,7 @@ final class LdapTrial {
         Set<GroupInfo> groups = new LinkedHashSet<>(linked);
         Set<PolicyName> own = new TreeSet<>();
         user.ifPresent(known -> {
-            policies.listGroups().toCompletableFuture().join().stream()
+            Futures.join(policies.listGroups()).stream()
                     .filter(group -> known.groups().contains(group.name())
                             && !known.providerGrants().groups().contains(group.name()))
                     .forEach(groups::add);

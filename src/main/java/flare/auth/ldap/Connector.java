@@ -37,7 +37,7 @@ final class Connector {
 
     private final LdapSettings settings;
 
-    /** The index of the server that responded last. It is tried first, so that a dead server does not delay every login. */
+    /** The index of the server to try first. It advances after a failure, so that a dead server does not delay every login. */
     private volatile int preferred;
 
     private String trustedCertificates = "";
@@ -53,15 +53,9 @@ final class Connector {
                 .map(Connector::readPassword)
                 .or(settings::bindPassword)
                 .orElse("");
-        LDAPConnection connection = open();
         try {
-            // Without a password, a bind is anonymous, as is a new connection.
-            if (!password.isEmpty()) {
-                connection.bind(settings.bindDn().orElseThrow(), password);
-            }
-            return connection;
+            return openAndBind(settings.bindDn().orElse(""), password);
         } catch (LDAPException e) {
-            connection.close();
             throw DirectoryException.unavailable(
                     "Cannot bind as " + settings.bindDn().orElseThrow() + ": " + describe(e) + ". Check "
                             + LdapKey.BIND_DN + " and " + LdapKey.BIND_PASSWORD);
@@ -70,19 +64,31 @@ final class Connector {
 
     /** Checks a password, which must not be empty, on a connection of its own. */
     boolean accepts(String dn, String password) {
-        try (LDAPConnection connection = open()) {
-            connection.bind(dn, password);
+        try {
+            openAndBind(dn, password).close();
             return true;
         } catch (LDAPException e) {
             // Servers reject locked and expired accounts with various codes, which must not reveal that the name
             // exists.
-            ResultCode code = e.getResultCode();
-            if (code.isClientSideResultCode() || code.equals(ResultCode.BUSY) || code.equals(ResultCode.UNAVAILABLE)) {
-                throw DirectoryException.unavailable("Cannot check a password: " + describe(e));
-            }
-            LOG.debug("The directory rejected a bind as {}: {}", dn, code);
+            LOG.debug("The directory rejected a bind as {}: {}", dn, e.getResultCode());
             return false;
         }
+    }
+
+    /** Makes the next connection begin with another server. */
+    void avoid(LDAPConnection failed) {
+        List<LdapServer> servers = settings.servers();
+        int current = preferred;
+        LdapServer server = servers.get(current);
+        if (server.host().equals(failed.getConnectedAddress()) && server.port() == failed.getConnectedPort()) {
+            preferred = (current + 1) % servers.size();
+        }
+    }
+
+    /** Returns true if the failure says nothing about the request, so that another server may succeed. */
+    static boolean isOutage(LDAPException failure) {
+        ResultCode code = failure.getResultCode();
+        return code.isClientSideResultCode() || code.equals(ResultCode.BUSY) || code.equals(ResultCode.UNAVAILABLE);
     }
 
     /** Describes a connection's server and protection. */
@@ -107,19 +113,29 @@ final class Connector {
                         : " (" + detail.replaceAll("\\p{Cc}", " ").strip() + ")");
     }
 
-    private LDAPConnection open() {
+    /** Throws {@link LDAPException} only if a server rejects the bind. Without a password, the connection stays anonymous. */
+    private LDAPConnection openAndBind(String dn, String password) throws LDAPException {
         List<LdapServer> servers = settings.servers();
         List<String> failures = new ArrayList<>();
         int first = preferred;
         for (int tried = 0; tried < servers.size(); tried++) {
-            int index = (first + tried) % servers.size();
+            LdapServer server = servers.get((first + tried) % servers.size());
+            LDAPConnection connection = null;
             try {
-                LDAPConnection connection = open(servers.get(index));
-                preferred = index;
+                connection = open(server);
+                if (!password.isEmpty()) {
+                    connection.bind(dn, password);
+                }
                 return connection;
             } catch (LDAPException e) {
-                failures.add("Cannot connect to " + servers.get(index) + ": " + describe(e) + ". "
-                        + remedy(servers.get(index), e));
+                if (connection != null) {
+                    connection.close();
+                    if (!isOutage(e)) {
+                        throw e;
+                    }
+                }
+                failures.add("Cannot connect to " + server + ": " + describe(e) + ". " + remedy(server, e));
+                preferred = (first + tried + 1) % servers.size();
             }
         }
         throw DirectoryException.unavailable(String.join(". ", failures));
@@ -134,8 +150,11 @@ final class Connector {
             // By default, the library accepts a trusted certificate of any host.
             options.setSSLSocketVerifier(new HostNameSSLSocketVerifier(true));
         }
-        LDAPConnection connection =
-                new LDAPConnection(server.isLdaps() ? sockets() : null, options, server.host(), server.port());
+        LDAPConnection connection = new LDAPConnection(
+                server.isLdaps() ? new TimedSockets(sockets(), CONNECT_TIMEOUT_MILLIS) : null,
+                options,
+                server.host(),
+                server.port());
         if (!server.isLdaps() && !settings.insecure()) {
             try {
                 LDAPException refusal =
@@ -155,7 +174,7 @@ final class Connector {
         if (FlareException.causes(failure).anyMatch(CertificateException.class::isInstance)) {
             return "Set flare.ldap.ca-file to the certificate of the directory's certificate authority";
         }
-        if (!server.isLdaps() && !failure.getResultCode().isClientSideResultCode()) {
+        if (!server.isLdaps() && !isOutage(failure)) {
             return "The server does not offer StartTLS. Turn on TLS there, or set " + LdapKey.INSECURE
                     + " to send passwords unencrypted";
         }

@@ -1,6 +1,7 @@
 package flare.auth.ldap;
 
 import com.unboundid.ldap.sdk.DN;
+import flare.auth.iam.RootKeys;
 import flare.auth.iam.UserService;
 import flare.auth.ldap.DirectoryException.Kind;
 import flare.config.ldap.LdapSyntax;
@@ -15,6 +16,7 @@ import flare.model.user.GroupName;
 import flare.model.user.UserInfo;
 import flare.model.user.UserName;
 import flare.model.user.UserProfile;
+import flare.util.Futures;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.HashSet;
@@ -22,8 +24,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -36,8 +36,8 @@ public final class DirectoryUsers {
     private static final String TOO_MANY_GROUPS =
             "the person would be in more than " + UserInfo.MAX_GROUPS + " groups of Flare";
 
-    /** Logs and histories use these words for callers who are not users. */
-    private static final Set<String> RESERVED_NAMES = Set.of("root", "anonymous");
+    /** These names stand for root, for its service accounts and for unsigned requests. */
+    private static final Set<String> RESERVED_NAMES = Set.of("root", RootKeys.USER.value(), "anonymous");
 
     private static final int MAX_ATTEMPTS = 6;
     private static final int PAGE_SIZE = 100;
@@ -65,14 +65,16 @@ public final class DirectoryUsers {
     }
 
     public Links readLinks() {
-        return new Links(await(users.policies().listGroups()).stream()
+        return new Links(Futures.join(users.policies().listGroups()).stream()
                 .filter(group -> group.ldapDn().isPresent())
                 .collect(Collectors.groupingBy(
                         group -> LdapSyntax.parseDn(group.ldapDn().orElseThrow()))));
     }
 
     public Optional<UserInfo> find(Person person) {
-        return find(person.subject());
+        return person.subjects().stream()
+                .flatMap(subject -> find(subject).stream())
+                .findFirst();
     }
 
     /**
@@ -80,28 +82,38 @@ public final class DirectoryUsers {
      * Flare. The result may be suspended, be disabled or have no permissions.
      */
     public Optional<UserInfo> store(Person person, Searches searches) {
-        Optional<UserInfo> user = find(person);
-        DirectoryAccount account = searches.readAccount(person);
-        for (int attempt = 1; ; attempt++) {
+        for (int attempt = 1; attempt <= MAX_ATTEMPTS; attempt++) {
+            Optional<UserInfo> user = find(person);
+            Links links = readLinks();
             try {
-                // The loop reads the links again after a write, because a new link may have missed a new user.
-                if (!write(user, profile(person, user, attempt), account, readLinks())) {
+                if (user.isPresent()) {
+                    // The person was found before the user was read, and may be outdated.
+                    sync(user.get(), searches, links);
+                    return find(person);
+                }
+                UserProfile profile = profile(person, user, attempt);
+                requireNoDisabledPlaceholder(profile.name());
+                // After a creation, the next round applies any link that has missed the new user.
+                if (!write(user, profile, searches.readAccount(person), links)) {
                     return user;
                 }
-                user = find(person);
             } catch (FlareException e) {
                 if (e.fault() != Fault.PRECONDITION_FAILED && e.fault() != Fault.USER_ALREADY_EXISTS) {
                     throw e;
                 }
-                user = find(person);
-                account = searches.findAgain(account)
-                        .map(searches::readAccount)
-                        .orElseThrow(() -> new DirectoryException(Kind.DENIED, "The account was removed"));
-            }
-            if (attempt == MAX_ATTEMPTS) {
-                throw DirectoryException.throttled("The user is being changed by other requests", Duration.ZERO);
             }
         }
+        throw DirectoryException.throttled("The user is being changed by other requests", Duration.ZERO);
+    }
+
+    /** Declaring a person as disabled before the first login creates a local user without keys. */
+    private void requireNoDisabledPlaceholder(UserName name) {
+        Futures.join(users.find(name))
+                .filter(holder -> holder.origin().isEmpty() && holder.keys().isEmpty())
+                .flatMap(UserInfo::disabledReason)
+                .ifPresent(reason -> {
+                    throw new DirectoryException(Kind.DENIED, reason);
+                });
     }
 
     /** Compares a user with the directory. The user must have been read before this call. */
@@ -128,7 +140,7 @@ public final class DirectoryUsers {
         Optional<String> after = Optional.of("");
         int conflicts = 0;
         while (after.isPresent()) {
-            Query.UserPage page = await(users.list(after.get(), PAGE_SIZE));
+            Query.UserPage page = Futures.join(users.list(after.get(), PAGE_SIZE));
             Links links = readLinks();
             try {
                 page.users()
@@ -172,7 +184,7 @@ public final class DirectoryUsers {
                         && user.get().profile().equals(profile)
                         && provided.equals(groups);
         if (!isCurrent) {
-            await(users.storeDirectoryUser(
+            Futures.join(users.storeDirectoryUser(
                     profile,
                     toIdentity(account),
                     groups,
@@ -206,14 +218,6 @@ public final class DirectoryUsers {
     }
 
     private Optional<UserInfo> find(String subject) {
-        return await(users.findByOrigin(DirectoryAccount.PROVIDER, subject));
-    }
-
-    static <T> T await(CompletionStage<T> stage) {
-        try {
-            return stage.toCompletableFuture().join();
-        } catch (CompletionException e) {
-            throw e.getCause() instanceof RuntimeException cause ? cause : e;
-        }
+        return Futures.join(users.findByOrigin(DirectoryAccount.PROVIDER, subject));
     }
 }

@@ -29,6 +29,7 @@ final class LoginNames {
                         found.group(1),
                         Pattern.compile(
                                 "(?i)" + Pattern.quote(found.group(2)) + "(.+)" + Pattern.quote(found.group(3)))))
+                .sorted(Comparator.comparing(source -> !source.attribute().matches("(?i)uid|sAMAccountName")))
                 .toList();
     }
 
@@ -37,7 +38,8 @@ final class LoginNames {
     }
 
     /**
-     * Returns the name from the first attribute in the filter that the entry has.
+     * Returns the name from the first attribute in the filter that the entry has. Account names come before others, such as
+     * addresses, because groups list them in memberUid.
      *
      * @param hint selects one of several values
      */

@@ -7,6 +7,7 @@ import flare.model.user.UserProfile;
 import flare.util.Hashes;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
@@ -16,13 +17,14 @@ import java.util.stream.Stream;
 /**
  * A person's entry in the directory.
  *
- * @param subject the name and value of the entry's unique id, or a hash of the DN if the directory shows no id
+ * @param subjects the names and values of the entry's unique ids, and a hash of its DN. The first one identifies the user. The
+ *     others find a user who was stored before the directory showed that id.
  * @param name the login name, as the directory spells it
  * @param entryDn the DN exactly as the directory sent it
  * @param suspension the reason why the directory does not let the person log in, if it shows one
  */
 public record Person(
-        String subject,
+        List<String> subjects,
         String name,
         String entryDn,
         Optional<String> displayName,
@@ -37,6 +39,7 @@ public record Person(
 
     /** A server ignores the attributes that it does not know. */
     private static final List<String> OTHER_ATTRIBUTES = List.of(
+            "objectClass",
             "displayName",
             "cn",
             "mail",
@@ -58,7 +61,7 @@ public record Person(
 
     static Person of(Entry entry, String name, Instant now) {
         return new Person(
-                subjectOf(entry),
+                subjectsOf(entry),
                 name,
                 entry.getDN(),
                 text(entry, "displayName").or(() -> text(entry, "cn")),
@@ -78,30 +81,51 @@ public record Person(
         };
     }
 
+    /** Groups in Active Directory have a sAMAccountName, so a user filter may match them. */
+    static boolean isGroup(Entry entry) {
+        return Stream.of("group", "groupOfNames", "groupOfUniqueNames", "posixGroup")
+                        .anyMatch(entry::hasObjectClass)
+                && Stream.of("person", "inetOrgPerson", "user", "account", "posixAccount")
+                        .noneMatch(entry::hasObjectClass);
+    }
+
+    public String subject() {
+        return subjects.getFirst();
+    }
+
+    /** Returns this person as identified by a stored subject, or empty if the subject is someone else's. */
+    Optional<Person> identifiedBy(String stored) {
+        List<String> reordered =
+                Stream.concat(Stream.of(stored), subjects.stream()).distinct().toList();
+        return Optional.of(new Person(reordered, name, entryDn, displayName, email, suspension))
+                .filter(person -> subjects.contains(stored));
+    }
+
     public String dn() {
         return LdapSyntax.canonicalDn(entryDn);
     }
 
     public boolean hasUniqueId() {
-        return !subject.startsWith(BY_DN + ":");
+        return !subject().startsWith(BY_DN + ":");
     }
 
     boolean isInActiveDirectory() {
-        return subject.startsWith(OBJECT_GUID + ":");
+        return subjects.stream().anyMatch(subject -> subject.startsWith(OBJECT_GUID + ":"));
     }
 
-    private static String subjectOf(Entry entry) {
+    private static List<String> subjectsOf(Entry entry) {
+        List<String> subjects = new ArrayList<>();
         for (String attribute : ID_ATTRIBUTES) {
             byte[] id = entry.getAttributeValueBytes(attribute);
             if (id != null) {
-                return attribute + ":"
+                subjects.add(attribute + ":"
                         + (attribute.equals(OBJECT_GUID)
                                 ? HexFormat.of().formatHex(id)
-                                : new String(id, StandardCharsets.UTF_8));
+                                : new String(id, StandardCharsets.UTF_8)));
             }
         }
-        String normalized = LdapSyntax.parseDn(entry.getDN()).toNormalizedString();
-        return BY_DN + ":" + Hashes.sha256Hex(normalized);
+        subjects.add(BY_DN + ":" + Hashes.sha256Hex(LdapSyntax.normalizedDn(entry.getDN())));
+        return subjects;
     }
 
     private static Optional<String> suspensionOf(Entry entry, Instant now) {

@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
@@ -34,6 +35,10 @@ public final class Searches implements AutoCloseable {
     private static final String NESTED_MEMBER = "(member:1.2.840.113556.1.4.1941:=%d)";
 
     private static final int MAX_PEOPLE = 100;
+
+    /** It is below the connection's timeout, so that the server reports a slow search and the connection stays usable. */
+    private static final int TIME_LIMIT_SECONDS = 8;
+
     private static final Filter ANY = Filter.createPresenceFilter("objectClass");
 
     private final LdapSettings settings;
@@ -69,6 +74,7 @@ public final class Searches implements AutoCloseable {
     /** Returns everyone who matches a login name. */
     public List<Person> findByName(String name) {
         return search(LdapKey.USER_BASE, userFilter(name), MAX_PEOPLE, attributes).stream()
+                .filter(entry -> !Person.isGroup(entry))
                 .map(entry -> Person.of(entry, names.read(entry, name).orElse(name), clock.instant()))
                 .toList();
     }
@@ -104,13 +110,14 @@ public final class Searches implements AutoCloseable {
 
     /** Returns the person with a stored account, even after a change of the name or the DN. */
     Optional<Person> findAgain(DirectoryAccount account) {
+        Function<Person, Stream<Person>> same = person -> person.identifiedBy(account.subject()).stream();
         return findByName(account.name()).stream()
-                .filter(person -> person.subject().equals(account.subject()))
+                .flatMap(same)
                 .findFirst()
                 .or(() -> Person.filterFor(account.subject()).stream()
                         .flatMap(filter -> search(LdapKey.USER_BASE, filter, MAX_PEOPLE, attributes).stream())
                         .flatMap(entry -> confirm(entry, account.name()).stream())
-                        .filter(person -> person.subject().equals(account.subject()))
+                        .flatMap(same)
                         .findFirst());
     }
 
@@ -191,6 +198,7 @@ public final class Searches implements AutoCloseable {
         for (DN base : bases(key)) {
             SearchRequest request = new SearchRequest(base.toString(), SearchScope.SUB, filter, wanted);
             request.setSizeLimit(limit);
+            request.setTimeLimitSeconds(TIME_LIMIT_SECONDS);
             try {
                 connection
                         .search(request)
@@ -203,9 +211,10 @@ public final class Searches implements AutoCloseable {
         return found.values();
     }
 
-    private static DirectoryException translate(LdapKey key, DN base, LDAPException failure) {
+    private DirectoryException translate(LdapKey key, DN base, LDAPException failure) {
         String start = "Cannot search below " + base + ": " + Connector.describe(failure) + ". ";
-        if (failure.getResultCode().isClientSideResultCode()) {
+        if (Connector.isOutage(failure)) {
+            connector.avoid(connection);
             return DirectoryException.unavailable(start + "Check the directory server and " + LdapKey.URL);
         }
         LdapKey filter = key == LdapKey.USER_BASE ? LdapKey.USER_FILTER : LdapKey.GROUP_FILTER;

@@ -12,11 +12,11 @@ import flare.model.Fault;
 import flare.model.FlareException;
 import flare.model.user.UserInfo;
 import flare.sync.copy.Step;
+import flare.util.Futures;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletionException;
 import java.util.function.LongSupplier;
 
 /**
@@ -28,6 +28,9 @@ public final class DirectorySync implements Worker {
     private static final int PAGE_SIZE = 100;
     private static final Duration MAX_STEP = Duration.ofSeconds(2);
     private static final Duration MAX_RETRY_PAUSE = Duration.ofSeconds(30);
+
+    /** People can still log in on other nodes, whose settings may differ. */
+    private static final Duration INTERVAL_WITHOUT_DIRECTORY = Duration.ofMinutes(5);
 
     private final Optional<LdapDirectory> directory;
     private final DirectoryUsers users;
@@ -71,20 +74,13 @@ public final class DirectorySync implements Worker {
             people.forEach(user -> users.suspend(user, "the server has no settings for LDAP"));
         } else if (!people.isEmpty()) {
             try {
-                Outcome outcome = directory
-                        .get()
-                        .search(searches -> sync(people, searches))
-                        .toCompletableFuture()
-                        .join();
+                Outcome outcome = Futures.join(directory.get().search(searches -> sync(people, searches)));
                 checked += outcome.users();
                 alarmOfPass = alarmOfPass.or(outcome::problem);
                 if (outcome.users() < people.size()) {
                     next = Optional.of(people.get(outcome.users() - 1).name().value());
                 }
-            } catch (CompletionException e) {
-                if (!(e.getCause() instanceof DirectoryException outage)) {
-                    throw e;
-                }
+            } catch (DirectoryException outage) {
                 alarm = Optional.of(Alarm.other(
                         "Cannot check the users from LDAP, so they keep their access. " + outage.getMessage()));
                 return new Step.Idle(Collections.min(List.of(interval(), MAX_RETRY_PAUSE)));
@@ -97,9 +93,6 @@ public final class DirectorySync implements Worker {
     private Step endPass() {
         alarm = alarmOfPass;
         alarmOfPass = Optional.empty();
-        if (directory.isEmpty()) {
-            return new Step.Done();
-        }
         Duration remaining = interval().minusNanos(nanoTime.getAsLong() - passBeganNanos);
         return new Step.Idle(Collections.max(List.of(remaining, interval().dividedBy(10))));
     }
@@ -115,11 +108,12 @@ public final class DirectorySync implements Worker {
             try {
                 users.sync(user, searches, links);
             } catch (DirectoryException e) {
-                if (e.kind() != DirectoryException.Kind.UNUSABLE) {
-                    throw e;
-                }
                 problem = Optional.of(Alarm.other("Cannot check user " + user.name()
                         + " in LDAP, so the user keeps the earlier groups. " + e.getMessage()));
+                if (e.kind() == DirectoryException.Kind.UNAVAILABLE) {
+                    // The next step reconnects. It skips this user, whose search may always time out.
+                    break;
+                }
             } catch (FlareException e) {
                 if (e.fault() != Fault.PRECONDITION_FAILED) {
                     throw e;
@@ -134,11 +128,11 @@ public final class DirectorySync implements Worker {
     }
 
     private Duration interval() {
-        return directory.orElseThrow().settings().syncInterval();
+        return directory.map(ldap -> ldap.settings().syncInterval()).orElse(INTERVAL_WITHOUT_DIRECTORY);
     }
 
     @Override
     public Stats stats() {
-        return new Stats(checked, -1, "", alarm);
+        return new Stats(checked, -1, "", alarmOfPass.or(() -> alarm));
     }
 }

@@ -14,6 +14,7 @@ import java.util.stream.Stream;
 public final class LdapSyntax {
 
     private static final Pattern PLACEHOLDER = Pattern.compile("%[sd]");
+    private static final Pattern CONTROL = Pattern.compile("\\p{Cntrl}");
 
     private LdapSyntax() {}
 
@@ -33,7 +34,7 @@ public final class LdapSyntax {
 
     /** Returns the form that Flare stores and that policies compare: attribute names in lower case, and no optional spaces. */
     public static String canonicalDn(String text) {
-        return new DN(Stream.of(parseDn(text).getRDNs())
+        String minimal = new DN(Stream.of(parseDn(text).getRDNs())
                         .map(part -> new RDN(
                                 Stream.of(part.getAttributeNames())
                                         .map(name -> name.toLowerCase(Locale.ROOT))
@@ -41,6 +42,9 @@ public final class LdapSyntax {
                                 part.getAttributeValues()))
                         .toList())
                 .toMinimallyEncodedString();
+        // Active Directory puts a line feed into the name of an entry after a replication conflict.
+        return CONTROL.matcher(minimal)
+                .replaceAll(found -> "\\\\%02x".formatted((int) found.group().charAt(0)));
     }
 
     /** Returns a form that is the same for all spellings of a DN. */

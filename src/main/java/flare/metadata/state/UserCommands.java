@@ -124,7 +124,7 @@ final class UserCommands {
                     .build();
             batch.put(Family.IDENTITY, account, removal);
             batch.put(Family.IDENTITY, IdentityRows.removedName(name), account);
-        } else if (name.contains("@")) {
+        } else if (name.contains("@") || entry.hasLevel(FeatureLevel.LDAP)) {
             batch.put(Family.IDENTITY, IdentityRows.removedName(name), Keys.FIRST);
         }
     }

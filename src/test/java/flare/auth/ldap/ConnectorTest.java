@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import flare.auth.ldap.DirectoryException.Kind;
 import flare.http.tls.TlsFiles;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
@@ -64,6 +66,19 @@ class ConnectorTest extends DirectoryFixture {
         configure("url = \"%s, %s\"".formatted(first, ldap.url("ldaps")));
 
         assertThat(logIn("anna").isActive()).isTrue();
+    }
+
+    @Test
+    void leavesAServerThatHangsOrIsUnavailable() throws Exception {
+        try (ServerSocket silent = new ServerSocket(0, 5, InetAddress.getLoopbackAddress());
+                TestDirectory down = new TestDirectory()) {
+            down.isDown = true;
+            configure("url = \"localhost:%d, %s, %s\""
+                    .formatted(silent.getLocalPort(), down.url("ldaps"), ldap.url("ldaps")));
+
+            assertThat(logIn("anna").isActive()).isTrue();
+            assertThat(down.passwords).containsExactly(TestDirectory.LOOKUP_PASSWORD);
+        }
     }
 
     @Test

@@ -72,7 +72,7 @@ class DirectoryLoginTest extends DirectoryFixture {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"Müller, Jörg", "a(b)*\\c", "%d %s $1", "root"})
+    @ValueSource(strings = {"Müller, Jörg", "a(b)*\\c", "%d %s $1", "root", "root-keys"})
     void acceptsUnusualNamesWithoutGivingThemAPlainUserName(String name) throws Exception {
         ldap.addPerson(name, "Staff");
 
@@ -94,6 +94,36 @@ class DirectoryLoginTest extends DirectoryFixture {
     }
 
     @Test
+    void respectsDisabledAndRemovedLocalUsers() {
+        CanonicalId local = new CanonicalId("1".repeat(CanonicalId.LENGTH));
+        await(users.create(
+                new UserProfile(local, new UserName("anna"), Optional.empty(), Optional.empty()), Optional.empty()));
+        await(users.enable(local, false));
+        assertFails(attempt("anna", password("anna")), Kind.DENIED, "User anna is disabled");
+
+        await(users.remove(local, Optional.empty()));
+        assertThat(logIn("anna").name().value()).isEqualTo("anna@ldap");
+    }
+
+    @Test
+    void groupWithAnAccountNameIsNoPerson() throws Exception {
+        configure("user-base = \"dc=example\"");
+        ldap.server.add(
+                groupDn("anna"), new Attribute("objectClass", "group"), new Attribute("sAMAccountName", "anna"));
+
+        Optional<String> group = await(directory.search(searches -> searches.findGroupDn(groupDn("anna"))));
+        assertThat(group).isPresent();
+        assertThat(logIn("anna").isActive()).isTrue();
+    }
+
+    @Test
+    void acceptsGroupFromAReplicationConflict() throws Exception {
+        ldap.join("anna", "Sales\nCNF:1");
+        assertThat(logIn("anna").directoryAccount().orElseThrow().groups())
+                .contains("cn=Sales\\0aCNF:1,ou=Groups,dc=example");
+    }
+
+    @Test
     void storesNobodyWithoutALinkedGroup() throws Exception {
         ldap.addPerson("bob", "Guests");
 
@@ -111,7 +141,7 @@ class DirectoryLoginTest extends DirectoryFixture {
 
         configure("user-filter = \"(userPrincipalName=%s@CORP.example)\"");
         assertThat(logIn("anna").directoryAccount().orElseThrow().name()).isEqualTo("Anna");
-        configure("user-filter = \"(&(objectClass=person)(|(uid=%s)(mail=%s)))\"");
+        configure("user-filter = \"(&(objectClass=person)(|(mail=%s)(uid=%s)))\"");
         assertThat(await(attempt("a@example.com", password("anna")))
                         .directoryAccount()
                         .orElseThrow()

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
+import com.unboundid.ldap.sdk.ResultCode;
 import flare.auth.iam.RootAccount;
 import flare.auth.iam.SessionIssuer;
 import flare.auth.iam.SessionRequest;
@@ -30,6 +31,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class DirectorySyncTest extends DirectoryFixture {
 
@@ -140,6 +142,29 @@ class DirectorySyncTest extends DirectoryFixture {
     }
 
     @Test
+    void keepsPersonWhoseEntryGainsAnotherId() throws Exception {
+        configure("group-filter = \"(member=%d)\"");
+        ldap.set("anna", "objectGUID", "new");
+
+        sync();
+
+        assertThat(rejectionOfKey()).isEmpty();
+        assertThat(logIn("anna").keys()).containsKey(KEY);
+    }
+
+    @Test
+    void personFromAnEarlierSearchDoesNotUndoASuspension() throws Exception {
+        Person earlier =
+                await(directory.search(searches -> searches.findByName("anna"))).getFirst();
+        ldap.set("anna", "nsAccountLock", "true");
+        sync();
+
+        await(directory.search(searches -> directory.users().store(earlier, searches)));
+
+        assertThat(rejectionOfKey()).isPresent();
+    }
+
+    @Test
     void followsARename() throws Exception {
         ldap.server.modifyDN(dn("anna"), "uid=anne", true);
         ldap.join("anne", "Staff");
@@ -180,15 +205,17 @@ class DirectorySyncTest extends DirectoryFixture {
         assertThat(user("anna")).isEqualTo(before);
     }
 
-    @Test
-    void truncatedResultSkipsOnlyThatUser() throws Exception {
+    @ParameterizedTest
+    @ValueSource(ints = {ResultCode.SIZE_LIMIT_EXCEEDED_INT_VALUE, ResultCode.BUSY_INT_VALUE})
+    void failedSearchSkipsOnlyThatUser(int code) throws Exception {
+        ldap.failure = ResultCode.valueOf(code);
         ldap.addPerson("bob", "Staff");
         logIn("bob");
         ldap.server.delete(dn("bob"));
         ldap.leave("anna", "Staff");
         ldap.truncates = "memberUid=anna";
 
-        assertThat(sync()).get().asString().contains("anna", "incomplete");
+        assertThat(sync()).get().asString().contains("Cannot check user anna");
 
         assertThat(user("anna").groups()).containsExactly(STAFF);
         assertThat(user("bob").isActive()).isFalse();

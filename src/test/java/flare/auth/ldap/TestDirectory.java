@@ -37,8 +37,10 @@ public final class TestDirectory implements AutoCloseable {
     /** The filters of the searches that the server has received. */
     public final List<String> filters = new CopyOnWriteArrayList<>();
 
-    /** Searches whose filter contains this text end with "size limit exceeded". */
+    /** Searches whose filter contains this text end with {@link #failure}. */
     public volatile String truncates = "\0";
+
+    public volatile ResultCode failure = ResultCode.SIZE_LIMIT_EXCEEDED;
 
     /** Runs once, after the next search for groups has read its entries. */
     public final AtomicReference<Runnable> afterGroupSearch = new AtomicReference<>(() -> {});
@@ -86,7 +88,7 @@ public final class TestDirectory implements AutoCloseable {
         @Override
         public void processSearchResult(InMemoryInterceptedSearchResult search) {
             if (search.getRequest().getFilter().toString().contains(truncates)) {
-                search.setResult(new LDAPResult(search.getMessageID(), ResultCode.SIZE_LIMIT_EXCEEDED));
+                search.setResult(new LDAPResult(search.getMessageID(), failure));
             }
             if (search.getRequest().getBaseDN().equals(GROUPS)) {
                 afterGroupSearch.getAndSet(() -> {}).run();

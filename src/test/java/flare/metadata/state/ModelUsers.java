@@ -62,7 +62,9 @@ final class ModelUsers {
             ModelUser user = get(remove.user());
             all.remove(remove.user());
             if (level >= 12
-                    && (user.origin.isPresent() || user.profile.name().value().contains("@"))) {
+                    && (user.origin.isPresent()
+                            || level >= 13
+                            || user.profile.name().value().contains("@"))) {
                 removedByName.put(user.profile.name(), user);
                 user.origin.ifPresent(
                         origin -> removalMillisByAccount.put(account(origin), Math.max(revoked, user.issuedMillis())));
