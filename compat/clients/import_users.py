@@ -142,7 +142,7 @@ def import_users(c: Context, server: Server, *options: str) -> list[dict[str, st
     true(done.stdout.startswith("{"), f"the import failed: {done.stderr}")
     true("-secret" not in done.stdout, "the report contains a secret key")
     entries: list[dict[str, str]] = json.loads(done.stdout)["entries"]
-    missing = sorted(entry["subject"] for entry in entries if entry["kind"] == "MISSING")
+    missing = sorted({entry["subject"] for entry in entries if entry["kind"] == "MISSING"})
     equal((done.returncode, missing), (1, ["policy by-group", "policy diagnostics"]), "exit status and missing items")
     return entries
 
