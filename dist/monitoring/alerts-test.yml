@@ -18,6 +18,7 @@ tests:
       - {series: 'flare_space_usable_total_bytes{instance="a"}', values: '1000x180'}
       - {series: 'flare_metadata_disk_short{instance="a"}', values: '0x180'}
       - {series: 'flare_encryption_keys_memory_only{instance="a"}', values: '0x180'}
+      - {series: 'flare_encryption_vault_failing{instance="a"}', values: '0x180'}
       - {series: 'flare_metadata_files_lost{instance="a"}', values: '0x180'}
       - {series: 'flare_required_files_problems{instance="a"}', values: '0x180'}
       - {series: 'flare_snapshot_failures{instance="a"}', values: '0x180'}
@@ -68,6 +69,7 @@ tests:
       - {series: 'flare_space_usable_total_bytes{instance="a"}', values: '1000x180'}
       - {series: 'flare_metadata_disk_short{instance="a"}', values: '1x180'}
       - {series: 'flare_encryption_keys_memory_only{instance="a"}', values: '1x180'}
+      - {series: 'flare_encryption_vault_failing{instance="a"}', values: '1x180'}
       - {series: 'flare_metadata_files_lost{instance="a"}', values: '1x180'}
       - {series: 'flare_required_files_problems{instance="a"}', values: '1x180'}
       - {series: 'flare_snapshot_failures{instance="a"}', values: '1x180'}
@@ -114,6 +116,7 @@ tests:
           - {labels: '{alertname="FlareSpaceShort"}', value: 1}
           - {labels: '{alertname="FlareMetadataDiskShort"}', value: 1}
           - {labels: '{alertname="FlareKeyOnlyInMemory"}', value: 1}
+          - {labels: '{alertname="FlareVaultFails"}', value: 1}
           - {labels: '{alertname="FlareMetadataFilesLost"}', value: 1}
           - {labels: '{alertname="FlareRequiredFiles"}', value: 1}
           - {labels: '{alertname="FlareSnapshotFails"}', value: 1}

@@ -78,6 +78,13 @@ groups:
         annotations:
           summary: "The encryption key of {{ $labels.instance }} exists only in memory. Do not restart the process."
           command: flare doctor
+      - alert: FlareVaultFails
+        expr: flare_encryption_vault_failing > 0
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} cannot use Vault. Encrypted objects are locked, or will be after a restart."
+          command: flare status
       - alert: FlareMetadataFilesLost
         expr: flare_metadata_files_lost > 0
         labels: {severity: critical}

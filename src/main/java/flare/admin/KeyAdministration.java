@@ -25,9 +25,11 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Collectors;
 
 /**
  * Shows and rotates the encryption keys. Also lets API processes exchange the file key, which is the key in the
@@ -44,7 +46,7 @@ public final class KeyAdministration {
     public static final String KEYS = STATUS + "/keys";
 
     private static final Duration PEER_TIMEOUT = Duration.ofSeconds(3);
-    /** Longer than a call to Vault, so that a process that cannot reach Vault is not taken for stopped. */
+    /** Longer than a call to Vault, so that a process that cannot reach Vault can report the cause. */
     private static final Duration VAULT_TIMEOUT = Duration.ofSeconds(8);
 
     private final EncryptionKeys keys;
@@ -89,8 +91,9 @@ public final class KeyAdministration {
     /** Reports whether this process can decrypt a file key with Vault. The response never contains the key. */
     public CompletionStage<VaultAccess> vaultAccess(String fingerprint, String ciphertext) {
         return keys.acceptVaultKey(fingerprint, ciphertext)
-                .handle((accepted, failure) ->
-                        new VaultAccess(failure == null ? null : FlareException.rootMessage(failure)));
+                .handle((stored, failure) -> failure == null
+                        ? new VaultAccess(null, stored)
+                        : new VaultAccess(FlareException.rootMessage(failure), Set.of()));
     }
 
     public EncryptionStatus restore() {
@@ -191,14 +194,15 @@ public final class KeyAdministration {
             }
 
             @Override
-            public CompletionStage<Void> requireVaultAccess(String fingerprint, String ciphertext) {
+            public CompletionStage<Set<String>> requireVaultAccess(String fingerprint, String ciphertext) {
                 String path = VAULT_ACCESS + "?fingerprint=" + fingerprint + "&ciphertext="
                         + URLEncoder.encode(ciphertext, StandardCharsets.UTF_8);
                 return otherSessions(metadata)
                         .thenCompose(sessions -> Stages.all(sessions.stream()
                                 .map(session -> requireAccess(calls, session, path))
                                 .toList()))
-                        .thenAccept(granted -> {});
+                        .thenApply(
+                                stored -> stored.stream().flatMap(Set::stream).collect(Collectors.toSet()));
             }
 
             @Override
@@ -227,18 +231,26 @@ public final class KeyAdministration {
         };
     }
 
-    private static CompletionStage<Void> requireAccess(PeerCalls calls, Query.SessionInfo session, String path) {
+    private static CompletionStage<Set<String>> requireAccess(PeerCalls calls, Query.SessionInfo session, String path) {
         URI url = session.url().orElseThrow();
         return calls.call(url, UUID.fromString(session.process()), "GET", path, VAULT_TIMEOUT)
                 .thenApply(response -> PeerCalls.parse(response, VaultAccess.class, "a result"))
-                .exceptionally(unreachable -> new VaultAccess(null))
-                .thenAccept(access -> {
+                .handle((access, failure) -> {
+                    if (failure != null) {
+                        throw new FlareException(
+                                Fault.CONFLICT,
+                                "The key is unchanged, because the API node at " + url
+                                        + " did not confirm that it can use Vault: "
+                                        + FlareException.rootMessage(failure)
+                                        + ". If it has just stopped, try again in a minute");
+                    }
                     if (access.problem() != null) {
                         throw new FlareException(
                                 Fault.CONFLICT,
                                 "The key is unchanged, because the API node at " + url + " cannot use Vault: "
                                         + access.problem());
                     }
+                    return access.storedKeys();
                 });
     }
 

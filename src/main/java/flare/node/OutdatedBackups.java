@@ -15,13 +15,14 @@ import java.util.Set;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Replaces this process's newest backup when the data of live objects is no longer where that backup records it: after
  * a recode, after the moves that follow a change of the nodes, and after the store was put back from an older copy.
- * It is also replaced after a move to Vault, which deletes the key that the backup needs.
+ * It is also replaced after a move to or from Vault, after which the key that the backup needs may be gone.
  * A backup after a recode also releases the replaced
  * blobs (invariant E15). All work runs on the thread of the schedule.
  */
@@ -38,7 +39,7 @@ final class OutdatedBackups {
     private final ScheduledExecutorService thread;
     private final Runnable wake;
     private boolean sawMoves;
-    /** The retired file keys that the newest backup is known not to need. */
+    /** The file keys in Vault as of the newest backup. */
     private Set<String> coveredKeys = Set.of();
 
     /** @param isScheduled false if the store makes no periodic backups */
@@ -101,11 +102,14 @@ final class OutdatedBackups {
             return true;
         }
         Query.MasterKeys keys = metadata.readLocal(new Query.GetMasterKeys());
-        Set<String> retired = MasterKey.retiredFileKeys(keys.keys());
-        if (!retired.isEmpty() && !retired.equals(coveredKeys) && !contains(keys.revision()) && !backUp()) {
+        Set<String> inVault = keys.keys().stream()
+                .filter(MasterKey::isInVault)
+                .map(MasterKey::fileKey)
+                .collect(Collectors.toSet());
+        if (!inVault.equals(coveredKeys) && !contains(keys.revision()) && !backUp()) {
             return false;
         }
-        coveredKeys = retired;
+        coveredKeys = inVault;
         return true;
     }
 

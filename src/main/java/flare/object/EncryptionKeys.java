@@ -5,6 +5,7 @@ import flare.model.encryption.NamedKey;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
 
 /** Administration of the cluster's encryption keys. Stages fail with {@link flare.model.FlareException}. */
@@ -83,8 +84,8 @@ public interface EncryptionKeys {
      */
     CompletionStage<?> reviewVault();
 
-    /** Fails unless this process can decrypt a new file key with Vault. */
-    CompletionStage<Void> acceptVaultKey(String fingerprint, String ciphertext);
+    /** Fails unless this process can decrypt a new file key with Vault. Returns the fingerprints in its key files. */
+    CompletionStage<Set<String>> acceptVaultKey(String fingerprint, String ciphertext);
 
     /**
      * Rewraps all master keys with a new file key, in one metadata command. After a move to Vault, each process deletes
@@ -126,8 +127,11 @@ public interface EncryptionKeys {
         /** Fails with CONFLICT if the static key of a reachable process has another fingerprint, or only one side has a key. */
         CompletionStage<Void> requireSameStaticKey(Optional<String> fingerprint);
 
-        /** Fails with CONFLICT if a reachable process cannot decrypt a new file key with Vault. */
-        CompletionStage<Void> requireVaultAccess(String fingerprint, String ciphertext);
+        /**
+         * Fails with CONFLICT unless each running process confirms that it can decrypt a new file key with Vault. Returns the
+         * fingerprints in their key files.
+         */
+        CompletionStage<Set<String>> requireVaultAccess(String fingerprint, String ciphertext);
 
         /**
          * Returns, for each other process, the number of disk failures that destroy its shares of each key. The map of

@@ -200,7 +200,7 @@ record LdapMappings(LdapPeople people, PolicyService policies, Directory directo
         Map<String, Entity> byDn = new TreeMap<>();
         UnaryOperator<String> spell = text -> Optional.of(text)
                 .filter(LdapSyntax::isDn)
-                .map(dn -> byDn.get(LdapSyntax.normalizedDn(dn)))
+                .flatMap(dn -> Optional.ofNullable(byDn.get(LdapSyntax.normalizedDn(dn))))
                 .map(Entity::name)
                 .orElse(text);
         Consumer<Entity> add = entity -> byDn.merge(LdapSyntax.normalizedDn(entity.name()), entity, Entity::merge);

@@ -1,6 +1,6 @@
 package flare.admin.userimport;
 
-import static flare.admin.userimport.Report.await;
+import static flare.util.Futures.join;
 
 import flare.auth.iam.ImportRecords;
 import flare.util.Hashes;
@@ -27,7 +27,7 @@ final class Baseline {
         this.records = records;
         this.subject = subject;
         this.report = report;
-        this.hashes = await(records.findBaseline(subject));
+        this.hashes = join(records.findBaseline(subject));
     }
 
     /** Returns false if the identity was never imported completely, or only by a version that stored no baseline. */
@@ -52,7 +52,7 @@ final class Baseline {
     void save(Collection<String> facts) {
         String current = facts.stream().map(Baseline::hash).sorted().collect(Collectors.joining(" "));
         if (!report.isDryRun() && !hashes.equals(Optional.of(current))) {
-            await(records.saveBaseline(subject, current));
+            join(records.saveBaseline(subject, current));
         }
     }
 

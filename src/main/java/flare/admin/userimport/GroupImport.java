@@ -1,6 +1,6 @@
 package flare.admin.userimport;
 
-import static flare.admin.userimport.Report.await;
+import static flare.util.Futures.join;
 
 import flare.admin.userimport.Names.State;
 import flare.auth.iam.PolicyService;
@@ -34,7 +34,7 @@ final class GroupImport {
     }
 
     void run(IamExport export) {
-        await(service.listGroups()).forEach(group -> existing.put(group.name(), group));
+        join(service.listGroups()).forEach(group -> existing.put(group.name(), group));
         Names names = new Names(marks, export.groups().keySet(), name -> state(new GroupName(name)));
         export.groups().forEach((name, group) -> {
             String subject = "group " + name;

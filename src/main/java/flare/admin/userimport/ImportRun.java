@@ -1,6 +1,6 @@
 package flare.admin.userimport;
 
-import static flare.admin.userimport.Report.await;
+import static flare.util.Futures.join;
 
 import flare.admin.identity.LdapAdministration;
 import flare.admin.userimport.IamExport.ServiceAccount;
@@ -67,7 +67,7 @@ final class ImportRun {
         Map<UserName, CanonicalId> removed = new TreeMap<>();
         boolean hasCommonUser = false;
         for (Optional<String> after = Optional.of(""); after.isPresent(); ) {
-            UserPage page = await(users.list(after.get(), PAGE_SIZE));
+            UserPage page = join(users.list(after.get(), PAGE_SIZE));
             for (UserInfo user : page.users()) {
                 boolean isExported = export.users().containsKey(user.name().value());
                 hasCommonUser |= isExported && marks.isImported(user);
@@ -100,7 +100,7 @@ final class ImportRun {
             return;
         }
         CanonicalId id = marks.userId(userName);
-        Optional<UserInfo> stored = await(users.find(userName));
+        Optional<UserInfo> stored = join(users.find(userName));
         if (stored.isEmpty() && report.baseline(id.value()).keepsRemoval(subject)) {
             return;
         }

@@ -1,6 +1,6 @@
 package flare.admin.userimport;
 
-import static flare.admin.userimport.Report.await;
+import static flare.util.Futures.join;
 
 import flare.admin.userimport.IamExport.ServiceAccount;
 import flare.auth.iam.UserService;
@@ -114,7 +114,7 @@ final class KeyImport {
 
     private boolean store(Wanted wanted) {
         String accessKey = wanted.credentials().accessKey();
-        Optional<KeyHolder> holder = await(users.findAccessKey(accessKey));
+        Optional<KeyHolder> holder = join(users.findAccessKey(accessKey));
         Optional<String> obstacle = findObstacle(accessKey, holder);
         if (obstacle.isPresent()) {
             report.missing(subject(accessKey), "left out, because " + obstacle.get());

@@ -7,6 +7,7 @@ import flare.auth.ldap.Searches;
 import flare.config.ldap.LdapSyntax;
 import flare.model.FlareException;
 import flare.model.user.DirectoryAccount;
+import flare.util.Futures;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -110,7 +111,7 @@ record LdapExport(Map<String, Mapping> mappings, List<Owner> owners) {
             LdapAdministration ldap, Collection<T> items, BiFunction<Searches, T, R> find) {
         return items.stream()
                 .gather(Gatherers.windowFixed(LOOKUPS_PER_CONNECTION))
-                .flatMap(batch -> Report.await(ldap.search(searches -> batch.stream()
+                .flatMap(batch -> Futures.join(ldap.search(searches -> batch.stream()
                                 .map(item -> find.apply(searches, item))
                                 .toList()))
                         .stream())

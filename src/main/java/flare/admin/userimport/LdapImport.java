@@ -1,6 +1,6 @@
 package flare.admin.userimport;
 
-import static flare.admin.userimport.Report.await;
+import static flare.util.Futures.join;
 
 import flare.admin.identity.LdapAdministration;
 import flare.auth.iam.UserService;
@@ -48,7 +48,7 @@ record LdapImport(
 
     /** Returns the groups that an earlier import has created for DNs. An operator may have linked one of MinIO's own groups. */
     private List<GroupInfo> importedLinks() {
-        return await(users.policies().listGroups()).stream()
+        return join(users.policies().listGroups()).stream()
                 .filter(marks::isImported)
                 .filter(group -> group.ldapDn()
                         .filter(dn -> group.name()
@@ -62,7 +62,7 @@ record LdapImport(
         LinkImport links = new LinkImport(users.policies(), policies, groups, report);
         links.run(found, importedLinks());
         if (!report.isDryRun()) {
-            await(ldap.required().applyLinks());
+            join(ldap.required().applyLinks());
         }
         new PeopleImport(users, ldap, rootAccessKey, marks, report).run(export, found, links);
         if (export.usesLdap()

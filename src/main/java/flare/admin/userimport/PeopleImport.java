@@ -1,6 +1,6 @@
 package flare.admin.userimport;
 
-import static flare.admin.userimport.Report.await;
+import static flare.util.Futures.join;
 
 import flare.admin.identity.LdapAdministration;
 import flare.admin.userimport.IamExport.ServiceAccount;
@@ -51,7 +51,7 @@ record PeopleImport(
 
     private void disableRemovedKeys(Set<String> exported) {
         List<KeyImport.Owner> owners = new ArrayList<>();
-        await(users.forEach(PAGE_SIZE, user -> {
+        join(users.forEach(PAGE_SIZE, user -> {
             if (user.isFromDirectory()) {
                 owners.add(new KeyImport.Owner(user.id(), user.keys(), true));
             }
@@ -79,7 +79,7 @@ record PeopleImport(
             if (stored.isEmpty()) {
                 report.change(subject, "create the user", store);
             } else if (!report.isDryRun()) {
-                await(store.get());
+                join(store.get());
             }
         } catch (FlareException e) {
             leaveOut(accounts, "Flare cannot store " + subject + ": " + e.getMessage());
@@ -93,8 +93,7 @@ record PeopleImport(
         boolean keepsName = !UserName.isValid(person.name())
                 || user.map(known -> known.name().value().equals(person.name()))
                         .orElseGet(() -> !export.users().containsKey(person.name())
-                                && await(users.find(new UserName(person.name())))
-                                        .isEmpty());
+                                && join(users.find(new UserName(person.name()))).isEmpty());
         reportNames(person, keepsName, accounts);
         CanonicalId id = user.map(UserInfo::id).orElseGet(() -> CanonicalId.random(new SecureRandom()));
         importKeys(

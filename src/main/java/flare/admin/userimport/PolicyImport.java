@@ -1,6 +1,6 @@
 package flare.admin.userimport;
 
-import static flare.admin.userimport.Report.await;
+import static flare.util.Futures.join;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
@@ -158,7 +158,7 @@ final class PolicyImport {
     }
 
     private Optional<JsonNode> find(PolicyName name) {
-        return await(service.findPolicy(name))
+        return join(service.findPolicy(name))
                 .map(policy -> PolicyTranslator.parse(policy.document().bytes()));
     }
 }

@@ -9,7 +9,6 @@ import flare.model.FlareException;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -58,7 +57,7 @@ final class Report {
 
     /** Enables only what an import has disabled, so that repeating the import never undoes an operator's revocation. */
     boolean enable(String subject, String action, Supplier<CompletionStage<?>> write) {
-        if (!await(records.hasDisabled(subject))) {
+        if (!join(records.hasDisabled(subject))) {
             difference(subject, "stays disabled, because it was disabled in Flare. Enable it there if it should work");
             return true;
         }
@@ -74,7 +73,7 @@ final class Report {
     boolean change(String subject, String action, Supplier<CompletionStage<?>> write) {
         if (!dryRun) {
             try {
-                await(write.get());
+                join(write.get());
             } catch (FlareException e) {
                 if (!REJECTIONS.contains(e.fault())) {
                     throw e;
@@ -114,14 +113,5 @@ final class Report {
     static String printable(String text) {
         String shortened = text.length() > MAX_TEXT_LENGTH ? text.substring(0, MAX_TEXT_LENGTH) + "..." : text;
         return shortened.replaceAll("[\\p{Cc}\\p{Cs}]", "?");
-    }
-
-    /** Waits for a call of the user service, which has its own timeouts. */
-    static <T> T await(CompletionStage<T> call) {
-        try {
-            return call.toCompletableFuture().join();
-        } catch (CompletionException e) {
-            throw FlareException.unwrap(e) instanceof FlareException known ? known : e;
-        }
     }
 }

@@ -1,6 +1,6 @@
 package flare.admin.userimport;
 
-import static flare.admin.userimport.Report.await;
+import static flare.util.Futures.join;
 
 import flare.admin.userimport.IamExport.ServiceAccount;
 import flare.admin.userimport.Names.State;
@@ -41,7 +41,7 @@ final class RootAccounts {
 
     /** @param givenRoot the name of MinIO's root. It is ignored if it is the name of another identity. */
     void run(IamExport export, Optional<String> givenRoot) {
-        Optional<UserInfo> stored = await(users.find(marks.rootKeysId()));
+        Optional<UserInfo> stored = join(users.find(marks.rootKeysId()));
         Optional<String> root = givenRoot.filter(name ->
                 !export.users().containsKey(name) && !export.serviceAccounts().containsKey(name));
         Map<String, ServiceAccount> accounts = new TreeMap<>();
@@ -83,7 +83,7 @@ final class RootAccounts {
                 marks,
                 export.users().keySet(),
                 name -> export.users().containsKey(name)
-                                || await(users.find(new UserName(name))).isPresent()
+                                || join(users.find(new UserName(name))).isPresent()
                         ? State.UNAVAILABLE
                         : State.FREE);
         Optional<UserName> name =
@@ -105,7 +105,7 @@ final class RootAccounts {
             return false;
         }
         if (!report.isDryRun()) {
-            rootAccessKey.ifPresent(rootName -> await(users.rootKeys().bindTo(rootName)));
+            rootAccessKey.ifPresent(rootName -> join(users.rootKeys().bindTo(rootName)));
         }
         Change<PolicyName> readWrite = Change.adding(List.of(new PolicyName(BuiltinPolicy.READWRITE.label())));
         return stored.filter(user -> !user.keys().isEmpty() || user.hasPermissions())

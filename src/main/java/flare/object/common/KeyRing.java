@@ -314,8 +314,8 @@ public final class KeyRing implements EncryptionKeys {
     }
 
     @Override
-    public CompletionStage<Void> acceptVaultKey(String fingerprint, String ciphertext) {
-        return vault.accept(fingerprint, ciphertext);
+    public CompletionStage<Set<String>> acceptVaultKey(String fingerprint, String ciphertext) {
+        return vault.accept(fingerprint, ciphertext).thenApply(accepted -> fileKeys.stored());
     }
 
     @Override
@@ -427,7 +427,12 @@ public final class KeyRing implements EncryptionKeys {
                         .thenCompose(key -> peers.requireVaultAccess(
                                         key.secret().fingerprint(),
                                         key.vault().orElseThrow().ciphertext())
-                                .thenApply(granted -> key))
+                                .thenApply(stored -> {
+                                    // A machine that joined after a rotation lacks the earlier keys that the others
+                                    // have.
+                                    retired.addAll(stored);
+                                    return key;
+                                }))
                 : peers.requireSameStaticKey(known().staticKey())
                         .thenApply(same -> FileKey.local(fileKeys.replacement(random)));
         return replacement.thenCompose(

@@ -22,6 +22,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Deletes key files and shares after the move to Vault. A file is deleted only if the metadata lists each of its keys
  * as retired. Any other file may belong to another store, or to a move back from Vault that is not committed yet.
+ * A key file that the operator has placed elsewhere is only reported, because a rehearsal may share it with the real store.
  */
 public final class RetiredKeyFiles {
 
@@ -70,12 +71,10 @@ public final class RetiredKeyFiles {
         for (Path file : filesIn(place)) {
             boolean isMarker = file.endsWith(EncryptionSettings.MARKER_FILE);
             try {
-                if (isMarker ? !retired.isEmpty() : holdsOnly(file, retired)) {
-                    // A symbolic link is deleted together with its target.
-                    for (Path each : List.of(file.toRealPath(), file)) {
-                        Files.deleteIfExists(each);
-                        DurableFiles.sync(each.resolveSibling("."));
-                    }
+                boolean isOwn = !place.equals(keyFile) && !Files.isSymbolicLink(file);
+                if (isMarker ? !retired.isEmpty() : isOwn && holdsOnly(file, retired)) {
+                    Files.deleteIfExists(file);
+                    DurableFiles.sync(file.resolveSibling("."));
                     LOG.info("Deleted {}, because the encryption key is now in Vault", file);
                     deletedAny = true;
                 } else if (!isMarker) {

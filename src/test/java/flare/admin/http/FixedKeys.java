@@ -11,6 +11,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
@@ -56,7 +57,7 @@ final class FixedKeys implements EncryptionKeys {
     }
 
     @Override
-    public CompletionStage<Void> acceptVaultKey(String fingerprint, String ciphertext) {
+    public CompletionStage<Set<String>> acceptVaultKey(String fingerprint, String ciphertext) {
         throw new UnsupportedOperationException();
     }
 

@@ -4,6 +4,7 @@ import flare.object.EncryptionKeys;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
@@ -13,8 +14,8 @@ public interface FakeKeyPeers extends EncryptionKeys.Peers {
     FakeKeyPeers NONE = fingerprint -> CompletableFuture.completedStage(Optional.empty());
 
     @Override
-    default CompletionStage<Void> requireVaultAccess(String fingerprint, String ciphertext) {
-        return CompletableFuture.completedStage(null);
+    default CompletionStage<Set<String>> requireVaultAccess(String fingerprint, String ciphertext) {
+        return CompletableFuture.completedStage(Set.of());
     }
 
     @Override

@@ -28,8 +28,10 @@ import java.time.Clock;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -189,17 +191,22 @@ class VaultTest {
     @EnumSource
     void movesAllMachinesToVaultAndBack(Layout layout) throws IOException {
         Machine first = new Machine(layout, false);
-        Machine second = new Machine(layout, false);
         KeyRing.NewKey key = first.encrypt();
         await(first.ring.rotate(true));
+        // This machine never learns the key from before the rotation.
+        Machine second = new Machine(layout, false);
         machines.forEach(machine -> machine.restart(true));
         assertThat(second.diagnose()).contains("move-key vault");
         List<Path> before = second.files();
         assertThat(before).isNotEmpty();
 
-        await(first.ring.move(true));
+        await(second.ring.move(true));
         for (Machine machine : machines) {
             machine.settle();
+            if (layout == Layout.KEY_ELSEWHERE) {
+                assertThat(machine.diagnose()).contains("unused key files remain: " + machine.keyFile);
+                Files.delete(machine.keyFile);
+            }
             assertThat(machine.files()).isEmpty();
             machine.requireReadable(key);
         }
@@ -346,10 +353,10 @@ class VaultTest {
         }
 
         @Override
-        public CompletionStage<Void> requireVaultAccess(String fingerprint, String ciphertext) {
+        public CompletionStage<Set<String>> requireVaultAccess(String fingerprint, String ciphertext) {
             return Stages.all(others().map(other -> other.acceptVaultKey(fingerprint, ciphertext))
                             .toList())
-                    .thenAccept(all -> {});
+                    .thenApply(all -> all.stream().flatMap(Set::stream).collect(Collectors.toSet()));
         }
     }
 }
