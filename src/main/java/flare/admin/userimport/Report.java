@@ -6,6 +6,7 @@ import flare.auth.iam.ImportRecords;
 import flare.auth.policy.minio.Translation;
 import flare.model.Fault;
 import flare.model.FlareException;
+import flare.util.Futures;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -57,7 +58,7 @@ final class Report {
 
     /** Enables only what an import has disabled, so that repeating the import never undoes an operator's revocation. */
     boolean enable(String subject, String action, Supplier<CompletionStage<?>> write) {
-        if (!join(records.hasDisabled(subject))) {
+        if (!Futures.join(records.hasDisabled(subject))) {
             difference(subject, "stays disabled, because it was disabled in Flare. Enable it there if it should work");
             return true;
         }
@@ -73,7 +74,7 @@ final class Report {
     boolean change(String subject, String action, Supplier<CompletionStage<?>> write) {
         if (!dryRun) {
             try {
-                join(write.get());
+                Futures.join(write.get());
             } catch (FlareException e) {
                 if (!REJECTIONS.contains(e.fault())) {
                     throw e;
