@@ -2,9 +2,9 @@ package flare.admin.userimport;
 
 import static flare.admin.userimport.Export.policy;
 import static flare.admin.userimport.Export.statement;
-import static flare.admin.userimport.Report.await;
 import static flare.auth.ldap.TestDirectory.dn;
 import static flare.auth.ldap.TestDirectory.groupDn;
+import static flare.util.Futures.join;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -84,7 +84,7 @@ class LdapImportTest {
                         + policy(statement("Allow", "s3:GetObject", "homes/*")));
 
         UserImportResult planned = run(export, "minio", true);
-        assertThat(await(users.policies().listGroups())).isEmpty();
+        assertThat(join(users.policies().listGroups())).isEmpty();
         UserImportResult result = run();
 
         assertThat(result.entries()).isEqualTo(planned.entries());
@@ -94,7 +94,7 @@ class LdapImportTest {
         assertThat(allowed("j-key", "homes/jürgen/a")).isEqualTo("Get Put");
         assertThat(allowed("anna-get", "homes/anna/a")).isEqualTo("Get");
         assertThat(allowed("anna-off", "homes/anna/a")).isEmpty();
-        assertThat(await(users.findAccessKey("anna-get")).orElseThrow().key().expires())
+        assertThat(join(users.findAccessKey("anna-get")).orElseThrow().key().expires())
                 .isPresent();
         assertThat(lines(run(), Kind.CHANGE)).isEmpty();
     }
@@ -103,7 +103,7 @@ class LdapImportTest {
     void reportsWhatTheDirectoryLacksOrSpellsDifferently() throws Exception {
         directory.addPerson("Ben", "Staff");
         directory.addPerson("carl", "Guests");
-        await(ldap.link(new GroupName("guests"), groupDn("Guests")));
+        join(ldap.link(new GroupName("guests"), groupDn("Guests")));
         account("ben-key", "ben", "");
         account("carl-key", "carl", "");
         account("gone-key", "gone", "");
@@ -116,7 +116,7 @@ class LdapImportTest {
                 .containsExactlyInAnyOrder("key gone-key", "group " + groupDn("Gone"), "user " + groupDn("Guests"));
         assertThat(lines(result, Kind.DIFFERENCE))
                 .contains("'ben' in MinIO", "spelling 'Ben'", "no policy for " + dn("carl"));
-        assertThat(await(users.findAccessKey("carl-key"))).isEmpty();
+        assertThat(join(users.findAccessKey("carl-key"))).isEmpty();
     }
 
     @Test
@@ -145,10 +145,10 @@ class LdapImportTest {
     void keepsWhatWasWithdrawnInFlare() {
         run();
         GroupName own = LdapAdministration.groupNameFor(dn("anna"));
-        await(ldap.unlink(own));
+        join(ldap.unlink(own));
         assertThat(lines(run(), Kind.DIFFERENCE)).contains("stays without its link");
-        await(users.policies().removeGroup(own));
-        await(users.remove(user("anna").id(), Optional.empty()));
+        join(users.policies().removeGroup(own));
+        join(users.remove(user("anna").id(), Optional.empty()));
 
         UserImportResult result = run();
 
@@ -209,7 +209,7 @@ class LdapImportTest {
     }
 
     private UserImportResult run(Export from, String source, boolean dryRun) {
-        return await(new UserImporter(users, ldap, Optional.of("flare-root"), Runnable::run)
+        return join(new UserImporter(users, ldap, Optional.of("flare-root"), Runnable::run)
                 .run(new UserImportRequest(from.zip(), null, source), dryRun));
     }
 
@@ -218,11 +218,11 @@ class LdapImportTest {
     }
 
     private UserInfo user(String name) {
-        return await(users.find(new UserName(name))).orElseThrow();
+        return join(users.find(new UserName(name))).orElseThrow();
     }
 
     private String allowed(String accessKey, String object) {
-        UserService.KeyHolder holder = await(users.findAccessKey(accessKey)).orElseThrow();
+        UserService.KeyHolder holder = join(users.findAccessKey(accessKey)).orElseThrow();
         RequestContext context = RequestContext.builder(
                         holder.principal(), new Origin(InetAddress.getLoopbackAddress(), true), Instant.EPOCH)
                 .build();

@@ -2,7 +2,7 @@ package flare.admin.userimport;
 
 import static flare.admin.userimport.Export.policy;
 import static flare.admin.userimport.Export.statement;
-import static flare.admin.userimport.Report.await;
+import static flare.util.Futures.join;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -87,7 +87,7 @@ class UserImporterTest {
     }
 
     private UserImportResult run(Export from, @Nullable String root, @Nullable String source, boolean dryRun) {
-        UserImportResult result = await(new UserImporter(
+        UserImportResult result = join(new UserImporter(
                         users,
                         new LdapAdministration(Optional.empty(), users.policies()),
                         Optional.of("flare-root"),
@@ -106,7 +106,7 @@ class UserImporterTest {
     }
 
     private boolean allows(String accessKey, String action) {
-        return await(users.findAccessKey(accessKey))
+        return join(users.findAccessKey(accessKey))
                 .filter(holder -> holder.user().enabled() && holder.key().enabled())
                 .filter(holder -> !holder.key().isExpiredAt(Instant.parse("2030-01-01T00:00:00Z")))
                 .map(holder -> new ParsedPolicies().callerOf(holder.principal()))
@@ -124,11 +124,11 @@ class UserImporterTest {
     }
 
     private UserInfo user(String name) {
-        return await(users.find(new UserName(name))).orElseThrow();
+        return join(users.find(new UserName(name))).orElseThrow();
     }
 
     private String secret(String accessKey) {
-        return await(users.findAccessKey(accessKey))
+        return join(users.findAccessKey(accessKey))
                 .orElseThrow()
                 .key()
                 .credentials()
@@ -137,7 +137,7 @@ class UserImporterTest {
 
     private String document(String policy) {
         return new String(
-                await(users.policies().findPolicy(new PolicyName(policy)))
+                join(users.policies().findPolicy(new PolicyName(policy)))
                         .orElseThrow()
                         .document()
                         .bytes(),
@@ -150,21 +150,21 @@ class UserImporterTest {
                 new UserName(name),
                 Optional.empty(),
                 Optional.empty());
-        await(users.create(profile, Optional.of(new AccessCredentials(accessKey, "made-in-flare"))));
+        join(users.create(profile, Optional.of(new AccessCredentials(accessKey, "made-in-flare"))));
     }
 
     @Test
     void keepsSecretsAndAttachmentsThatWereChangedInFlare() {
         run();
-        await(users.declareKey(user("ben").id(), new AccessCredentials("ben", "rotated-in-flare")));
-        await(users.policies()
+        join(users.declareKey(user("ben").id(), new AccessCredentials("ben", "rotated-in-flare")));
+        join(users.policies()
                 .changeUser(
                         user("anna").id(),
                         Change.removing(Set.of(new PolicyName("photos"))),
                         Change.removing(Set.of(new GroupName("staff")))));
-        await(users.policies()
+        join(users.policies()
                 .changeUser(user("ben").id(), Change.adding(Set.of(new PolicyName("keep"))), Change.none()));
-        await(users.policies().changeGroup(new GroupName("staff"), Change.removing(Set.of(new PolicyName("keep")))));
+        join(users.policies().changeGroup(new GroupName("staff"), Change.removing(Set.of(new PolicyName("keep")))));
 
         UserImportResult repeated = run();
 
@@ -180,9 +180,9 @@ class UserImporterTest {
     @Test
     void doesNotRecreateWhatWasRemovedInFlare() {
         run();
-        await(users.remove(user("ben").id(), Optional.empty()));
-        await(users.remove(user("root-keys").id(), Optional.empty()));
-        await(users.removeKey(user("anna").id(), "anna-get"));
+        join(users.remove(user("ben").id(), Optional.empty()));
+        join(users.remove(user("root-keys").id(), Optional.empty()));
+        join(users.removeKey(user("anna").id(), "anna-get"));
 
         assertThat(subjects(run(), Kind.DIFFERENCE)).contains("user ben", "key anna-get", "key job");
         assertThat(permissions()).containsExactly("anna Get", "anna Put");
@@ -192,16 +192,16 @@ class UserImporterTest {
     void overwritingRestoresMinioState() {
         run();
         List<String> imported = permissions();
-        await(users.remove(user("ben").id(), Optional.empty()));
-        await(users.declareKey(user("anna").id(), new AccessCredentials("anna", "rotated-in-flare")));
-        await(users.policies()
+        join(users.remove(user("ben").id(), Optional.empty()));
+        join(users.declareKey(user("anna").id(), new AccessCredentials("anna", "rotated-in-flare")));
+        join(users.policies()
                 .changeUser(user("anna").id(), Change.none(), Change.removing(Set.of(new GroupName("staff")))));
-        await(users.policies()
+        join(users.policies()
                 .putPolicy(
                         new PolicyName("photos"),
                         document("photos").replace("s3:*", "s3:Get*").getBytes(UTF_8)));
 
-        await(new UserImporter(
+        join(new UserImporter(
                         users,
                         new LdapAdministration(Optional.empty(), users.policies()),
                         Optional.of("flare-root"),
@@ -215,10 +215,10 @@ class UserImporterTest {
     @Test
     void reportsDifferencesOfAUserThatAnEarlierVersionHasImported() {
         CanonicalId ben = new Marks(Marks.DEFAULT_SOURCE).userId(new UserName("ben"));
-        await(users.create(
+        join(users.create(
                 new UserProfile(ben, new UserName("ben"), Optional.empty(), Optional.empty()), Optional.empty()));
         KeyOptions marked = new KeyOptions(Optional.of(Marks.keyName("")), Optional.empty(), Optional.empty());
-        await(users.putKey(ben, new AccessCredentials("ben", "rotated-somewhere"), marked, KeyMode.ADD));
+        join(users.putKey(ben, new AccessCredentials("ben", "rotated-somewhere"), marked, KeyMode.ADD));
 
         for (int round = 0; round < 2; round++) {
             assertThat(subjects(run(), Kind.MISSING)).containsExactly("user ben", "key ben");
@@ -231,9 +231,9 @@ class UserImporterTest {
     void doesNotEnableWhatBothTheImportAndAnOperatorHaveDisabled() {
         export.put("users", "ben", "{'secretKey': 'secret-of-ben', 'status': 'disabled'}");
         run();
-        await(users.enable(user("ben").id(), true));
-        await(users.enable(user("ben").id(), false));
-        await(users.enableKey(user("anna").id(), "anna-off", false));
+        join(users.enable(user("ben").id(), true));
+        join(users.enable(user("ben").id(), false));
+        join(users.enableKey(user("anna").id(), "anna-off", false));
 
         export.user("ben", "readonly").account("anna-off", "anna", ", 'status': 'on', 'name': 'ci'");
 
@@ -326,8 +326,8 @@ class UserImporterTest {
     @Test
     void neverEnablesWhatWasDisabledInFlare() {
         run();
-        await(users.enable(user("ben").id(), false));
-        await(users.enableKey(user("anna").id(), "anna-get", false));
+        join(users.enable(user("ben").id(), false));
+        join(users.enableKey(user("anna").id(), "anna-get", false));
         List<String> before = permissions();
 
         assertThat(subjects(run(), Kind.DIFFERENCE)).contains("user ben", "key anna-get");
@@ -337,7 +337,7 @@ class UserImporterTest {
     @Test
     void disablesWhatWasRemovedAtTheSource() {
         run();
-        await(users.addKey(user("anna").id(), new AccessCredentials("own", "made-in-flare")));
+        join(users.addKey(user("anna").id(), new AccessCredentials("own", "made-in-flare")));
         export.remove("users", "ben").remove("user_mappings", "ben");
         export.remove("svcaccts", "anna-get").remove("svcaccts", "job");
 
@@ -351,9 +351,8 @@ class UserImporterTest {
     void leavesIdentitiesThatWereCreatedInFlareUnchanged() {
         createInFlare("ben", "bens-key");
         createInFlare("root-keys", "anna-get");
-        await(users.policies()
-                .putPolicy(new PolicyName("photos"), Export.json(policy(statement("Deny", "s3:*", "*")))));
-        await(users.policies().putGroup(new GroupName("staff"), Change.none()));
+        join(users.policies().putPolicy(new PolicyName("photos"), Export.json(policy(statement("Deny", "s3:*", "*")))));
+        join(users.policies().putGroup(new GroupName("staff"), Change.none()));
         List<Object> before = List.of(user("ben"), user("root-keys"), document("photos"));
         export.account("ben-app", "ben", "").account("flare-root", "anna", "");
 
@@ -371,8 +370,8 @@ class UserImporterTest {
     void keepsEditsAndAdditionsThatWereMadeInFlare() {
         run();
         String edited = document("photos").replace("s3:*", "s3:Get*");
-        await(users.policies().putPolicy(new PolicyName("photos"), edited.getBytes(UTF_8)));
-        await(users.policies()
+        join(users.policies().putPolicy(new PolicyName("photos"), edited.getBytes(UTF_8)));
+        join(users.policies()
                 .changeUser(user("ben").id(), Change.adding(Set.of(new PolicyName("writeonly"))), Change.none()));
 
         assertThat(lines(run(), Kind.DIFFERENCE))
