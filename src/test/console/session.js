@@ -20,6 +20,12 @@ visit('closes the dialog with a new secret key when the session ends', async (pa
   await assertReadable(page.getByRole('heading', { name: 'Log in' }));
 });
 
+visit('centers the login form on a wide screen', async (page) => {
+  await open(page, 'buckets', closed);
+  const box = await page.locator('flare-login form').boundingBox();
+  assert.ok(box && box.width > 300 && Math.abs(box.x + box.width / 2 - 640) < 20, JSON.stringify(box));
+});
+
 visit('says that the user is still logged in if the logout fails', async (page) => {
   await open(page, 'buckets', closed);
   await logIn(page, ROOT);

@@ -112,10 +112,10 @@ final class MetadataCommand extends CommandGroup {
         PrintWriter out = standard ? server.err() : server.out();
         print(out, server.json(), report, standard ? "The backup" : file);
         if (!server.json() && directory == null && hasEncrypted(server)) {
-            out.println("keys      Encrypted objects also need the static key or an API node's"
-                    + " encryption-key file, which is not " + "in the backup.");
-            out.println("          Store a copy of it safely, apart from the backup. Encrypted objects "
-                    + "are lost without it.");
+            out.println("keys      Encrypted objects also need the static key, Vault's transit key or an API node's"
+                    + " encryption-key file, which is not in the backup.");
+            out.println(
+                    "          Store a copy of it safely, apart from the backup. Encrypted objects are lost without it.");
         }
     }
 

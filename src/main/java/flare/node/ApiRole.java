@@ -145,7 +145,7 @@ final class ApiRole {
         Optional<LdapDirectory> directory = Optional.of(settings.ldap())
                 .filter(LdapSettings::isOn)
                 .map(ldap -> new LdapDirectory(ldap, users, Clock.systemUTC()));
-        settings.ldap().exposure().ifPresent(LOG::warn);
+        settings.ldap().warnings().forEach(LOG::warn);
         Repair repair = repairFactory
                 .withDirectorySync(directory, users)
                 .withLeaderWorker(repairFactory.deferred(StoreFlag.REHEARSAL, replication::createWorker))

@@ -99,7 +99,7 @@ class OutdatedBackupsTest {
                 "0".repeat(2 * WrappedKey.BYTES),
                 now,
                 MasterKey.UNNAMED,
-                Optional.of(new VaultWrapping("vault:v1:text", List.of("old"))));
+                Optional.of(new VaultWrapping("transit", "flare", "vault:v1:text", List.of("old"))));
 
         now = now.plusSeconds(60);
         logIndex = ABANDONED_INDEX;

@@ -27,25 +27,21 @@ public final class LdapCheck {
 
     private static List<Finding> run(LdapDirectory directory, Searches searches) {
         searches.checkBases();
-        Finding connection = directory
-                .settings()
-                .exposure()
-                .map(warning -> Finding.warn(
-                        NAME,
-                        "directory",
-                        warning,
-                        "Use TLS, and set flare.ldap.ca-file for a private certificate authority"))
-                .orElseGet(() -> Finding.ok(NAME, "directory", searches.describeConnection()));
+        Stream<Finding> connection = Stream.concat(
+                Stream.of(Finding.ok(NAME, "directory", searches.describeConnection())),
+                directory.settings().warnings().stream()
+                        .map(warning -> Finding.warn(NAME, "settings", warning, "Correct the setting (docs/ldap.md)")));
         List<Finding> broken = directory.users().readLinks().byDn().values().stream()
                 .flatMap(List::stream)
                 .filter(group -> searches.findDn(group.ldapDn().orElseThrow()).isEmpty())
-                .map(group -> Finding.warn(
-                        NAME,
-                        "group " + group.name(),
-                        "The directory no longer has " + group.ldapDn().orElseThrow(),
-                        "If the entry was renamed or moved, run 'flare group unlink', and link the new DN"))
+                .map(
+                        group -> Finding.warn(
+                                NAME,
+                                "group " + group.name(),
+                                "The searches below flare.ldap.user-base and flare.ldap.group-base cannot find "
+                                        + group.ldapDn().orElseThrow(),
+                                "Correct these settings. If the entry was renamed or moved, run 'flare group unlink', and link the new DN"))
                 .toList();
-        return Stream.concat(Stream.of(connection), Finding.limit(broken).stream())
-                .toList();
+        return Stream.concat(connection, Finding.limit(broken).stream()).toList();
     }
 }

@@ -63,7 +63,8 @@ public final class LdapAdministration {
         return search(searches -> searches.findDn(dn))
                 .thenApply(found -> found.orElseThrow(() -> new FlareException(
                         Fault.INVALID_ARGUMENT,
-                        "The directory has no entry '" + dn + "' below " + LdapKey.GROUP_BASE + " or "
+                        "The directory has no entry '" + dn + "' that is a group below " + LdapKey.GROUP_BASE
+                                + " or a person below "
                                 + LdapKey.USER_BASE
                                 + ". Run 'flare ldap test USER' to see the DNs of a person and their groups")))
                 .thenCombine(
@@ -102,7 +103,6 @@ public final class LdapAdministration {
 
     public LdapDirectory required() {
         return directory.orElseThrow(() -> new FlareException(
-                Fault.INVALID_REQUEST,
-                "This server has no LDAP directory. Set " + LdapKey.URL + ", as in docs/ldap.md"));
+                Fault.INVALID_REQUEST, "This server has no LDAP directory. Set FLARE_LDAP_URL, as in docs/ldap.md"));
     }
 }

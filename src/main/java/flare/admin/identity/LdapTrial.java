@@ -56,12 +56,13 @@ final class LdapTrial {
     }
 
     private Optional<Person> findPerson(Searches searches) {
-        record(true, Stream.concat(Stream.of(searches.describeConnection()), directory.settings().exposure().stream()));
+        record(true, Stream.concat(Stream.of(searches.describeConnection()), directory.settings().warnings().stream()));
         List<Person> found = searches.findByName(name);
         if (found.size() != 1) {
             String problem = found.isEmpty()
                     ? "No entry matches. Check the name, " + LdapKey.USER_FILTER + " and " + LdapKey.USER_BASE
                             + ", and that " + LdapKey.BIND_DN + " may read the entry"
+                            + (name.matches(".*[\\\\@].*") ? ". Try the name without a domain" : "")
                     : found.size() + " entries match, so none of them can log in. Narrow " + LdapKey.USER_FILTER
                             + " or " + LdapKey.USER_BASE;
             record(

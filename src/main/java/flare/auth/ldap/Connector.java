@@ -14,14 +14,17 @@ import flare.config.ldap.LdapServer;
 import flare.config.ldap.LdapSettings;
 import flare.config.minio.CertificateFiles;
 import flare.model.FlareException;
+import flare.util.io.IoReason;
 import flare.util.io.SecretFile;
 import flare.util.io.TrustedCertificates;
 import java.io.IOException;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.cert.CertificateException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocketFactory;
 import org.jspecify.annotations.Nullable;
@@ -62,16 +65,15 @@ final class Connector {
         }
     }
 
-    /** Checks a password, which must not be empty, on a connection of its own. */
-    boolean accepts(String dn, String password) {
+    /** Checks a password, which must not be empty, on a connection of its own. Returns the directory's reason to reject it. */
+    Optional<String> findRejection(String dn, String password) {
         try {
             openAndBind(dn, password).close();
-            return true;
+            return Optional.empty();
         } catch (LDAPException e) {
             // Servers reject locked and expired accounts with various codes, which must not reveal that the name
             // exists.
-            LOG.debug("The directory rejected a bind as {}: {}", dn, e.getResultCode());
-            return false;
+            return Optional.of(describe(e));
         }
     }
 
@@ -210,8 +212,9 @@ final class Connector {
             }
             return password;
         } catch (IOException e) {
-            throw DirectoryException.unavailable(
-                    "Cannot use flare.ldap.bind-password-file. " + SecretFile.explain(file, e));
+            // The path is omitted, because the setting may have the password by mistake.
+            throw DirectoryException.unavailable("Cannot read the file that flare.ldap.bind-password-file names: "
+                    + (e instanceof NoSuchFileException ? "there is no such file" : IoReason.of(e)));
         }
     }
 }

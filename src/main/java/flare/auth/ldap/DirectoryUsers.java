@@ -120,8 +120,8 @@ public final class DirectoryUsers {
     public void sync(UserInfo user, Searches searches, Links links) {
         DirectoryAccount stored = user.directoryAccount().orElseThrow();
         Optional<Person> person = searches.findAgain(stored);
-        Optional<String> suspension =
-                person.map(Person::suspension).orElse(Optional.of("the directory no longer has the account"));
+        Optional<String> suspension = person.map(Person::suspension)
+                .orElse(Optional.of("the search in the directory no longer finds the account"));
         if (suspension.isPresent()) {
             suspend(user, suspension.get());
         } else {

@@ -126,10 +126,16 @@ public final class LdapDirectory {
     /** Binds for an unknown name too, so that it takes about as long as a wrong password. */
     private boolean verify(Optional<Person> person, String password) {
         if (person.isPresent()) {
-            return connector.accepts(person.get().entryDn(), password);
+            Optional<String> rejection = connector.findRejection(person.get().entryDn(), password);
+            rejection.ifPresent(reason -> LOG.warn(
+                    LogMarkers.REPEATING,
+                    "The directory rejected the login of {}: {}",
+                    person.get().dn(),
+                    reason));
+            return rejection.isEmpty();
         }
         String nobody = UUID.randomUUID().toString();
-        var _ = connector.accepts(
+        var _ = connector.findRejection(
                 "cn=" + nobody + ","
                         + LdapSyntax.parseBases(settings.userBase().orElseThrow())
                                 .getFirst(),
@@ -147,7 +153,7 @@ public final class LdapDirectory {
                 .orElseThrow(() -> new DirectoryException(
                         Kind.DENIED,
                         "The account " + person.dn() + " has no permissions on this server. Ask an administrator to"
-                                + " link one of its groups with 'flare group add GROUP --ldap-dn DN'"));
+                                + " link one of its groups to a group in Flare"));
     }
 
     private static DirectoryException wrongCredentials() {

@@ -34,6 +34,8 @@ public final class Searches implements AutoCloseable {
     /** LDAP_MATCHING_RULE_IN_CHAIN makes Active Directory include nested groups. */
     private static final String NESTED_MEMBER = "(member:1.2.840.113556.1.4.1941:=%d)";
 
+    private static final List<String> CONTAINER_CLASSES =
+            List.of("organizationalUnit", "container", "domain", "organization");
     private static final int MAX_PEOPLE = 100;
 
     /** It is below the connection's timeout, so that the server reports a slow search and the connection stays usable. */
@@ -121,11 +123,13 @@ public final class Searches implements AutoCloseable {
                         .findFirst());
     }
 
-    /** Returns the canonical DN of an entry, if the entry exists and is below the base of users or of groups. */
+    /** Returns the canonical DN of an entry that a link can refer to: a person or a group, each below its base. */
     public Optional<String> findDn(String dn) {
-        return isBelow(LdapKey.USER_BASE, dn) || isBelow(LdapKey.GROUP_BASE, dn)
-                ? read(dn).map(entry -> LdapSyntax.canonicalDn(entry.getDN()))
-                : Optional.empty();
+        boolean isBelowGroups = isBelow(LdapKey.GROUP_BASE, dn);
+        return (isBelowGroups || isBelow(LdapKey.USER_BASE, dn) ? read(dn) : Optional.<SearchResultEntry>empty())
+                .filter(entry -> isBelowGroups || !Person.isGroup(entry))
+                .filter(entry -> CONTAINER_CLASSES.stream().noneMatch(entry::hasObjectClass))
+                .map(entry -> LdapSyntax.canonicalDn(entry.getDN()));
     }
 
     /** Returns the person with all groups. */
@@ -227,6 +231,9 @@ public final class Searches implements AutoCloseable {
                 "Check " + key + ", and that " + LdapKey.BIND_DN + " may read it";
             default -> "Check " + filter + ", and that " + LdapKey.BIND_DN + " may search";
         };
-        return new DirectoryException(Kind.UNUSABLE, start + remedy);
+        String hint = connection.getLastBindRequest() == null
+                ? ". The search is anonymous, because " + LdapKey.BIND_PASSWORD + " is not set"
+                : "";
+        return new DirectoryException(Kind.UNUSABLE, start + remedy + hint);
     }
 }

@@ -230,7 +230,7 @@ abstract class BackupReading implements Callable<Integer> {
                     + ".");
             if (backup.info().needsStaticKey()) {
                 out.println(
-                        "Encrypted objects need a key that is not in the backup. Start the server with its static key.");
+                        "Encrypted objects need a key that is not in the backup. Start the server with its static key or its Vault settings.");
             }
             out.println(
                     "Now start the server on this machine. Unless this is a rehearsal, then run 'flare backup resume',"

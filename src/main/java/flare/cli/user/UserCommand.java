@@ -211,7 +211,8 @@ public final class UserCommand extends CommandGroup {
                 path(name) + "/" + action,
                 Body.EMPTY,
                 UserStatus.class,
-                (user, out) -> out.println("User " + user.name() + " is " + (user.enabled() ? "enabled" : "disabled")));
+                (user, out) -> out.println("User " + user.name() + " is " + (user.enabled() ? "enabled" : "disabled")
+                        + (user.suspension() == null ? "" : ". The user is suspended, because " + user.suspension())));
     }
 
     static String path(String user) {

@@ -3,8 +3,10 @@ package flare.config.ldap;
 import flare.config.value.Secret;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Pattern;
 
 /**
  * The block {@code flare.ldap}. The constructor throws {@link IllegalArgumentException} with a message that starts with the
@@ -17,7 +19,7 @@ public record LdapSettings(
         Optional<Path> caFile,
         Optional<String> bindDn,
         @Secret Optional<String> bindPassword,
-        Optional<Path> bindPasswordFile,
+        @Secret Optional<Path> bindPasswordFile,
         Optional<String> userBase,
         String userFilter,
         Optional<String> groupBase,
@@ -25,6 +27,7 @@ public record LdapSettings(
         Duration syncInterval) {
 
     private static final Duration MAX_SYNC_INTERVAL = Duration.ofHours(24);
+    private static final Pattern MEMBER_BY_NAME = Pattern.compile("(?i)member(:[\\d.]+:)?=%s(\\)|$)");
 
     public LdapSettings {
         url = List.copyOf(url);
@@ -64,13 +67,20 @@ public record LdapSettings(
         return url.stream().map(LdapServer::parse).toList();
     }
 
-    /** Returns the reason why others on the network could learn passwords, if they could. */
-    public Optional<String> exposure() {
+    /** Returns the settings that are allowed, but may expose passwords or omit a group with a Deny. */
+    public List<String> warnings() {
+        List<String> warnings = new ArrayList<>();
         if (insecure && servers().stream().anyMatch(server -> !server.isLdaps())) {
-            return Optional.of("Passwords go to the directory unencrypted, because " + LdapKey.INSECURE + " is on");
+            warnings.add("Passwords go to the directory unencrypted, because " + LdapKey.INSECURE + " is on");
+        } else if (isOn() && skipVerify) {
+            warnings.add("The directory's certificate is not verified, because " + LdapKey.SKIP_VERIFY + " is on");
         }
-        return Optional.of("The directory's certificate is not verified, because " + LdapKey.SKIP_VERIFY + " is on")
-                .filter(warning -> isOn() && skipVerify);
+        if (groupFilter.filter(MEMBER_BY_NAME.asPredicate()).isPresent()) {
+            warnings.add(LdapKey.GROUP_FILTER
+                    + " compares members with the login name (%s), but groups usually list DNs (%d),"
+                    + " so people may lack groups");
+        }
+        return warnings;
     }
 
     /** Omits the password. */
@@ -97,6 +107,9 @@ public record LdapSettings(
     }
 
     private static void checkFilter(String key, String filter) {
+        require(
+                !filter.strip().matches("[\"'].*"),
+                key + " begins with a quote. Remove the quotes, which an environment file keeps.");
         try {
             LdapSyntax.filter(filter, "NAME", "cn=NAME");
         } catch (IllegalArgumentException e) {

@@ -140,10 +140,11 @@ public final class MinioEnvironment {
                 .anyMatch(name -> first(name, name + FILE_SUFFIX).isPresent());
     }
 
-    /** Returns true if a variable turns on encryption, a notification target or an audit target. */
+    /** Returns true if a variable turns on encryption, LDAP, a notification target or an audit target. */
     public boolean enablesFeatures() {
         return names().stream()
-                .filter(name -> name.matches("MINIO_(NOTIFY|AUDIT)_[A-Z]+_ENABLE(_.*)?|MINIO_KMS_.*"))
+                .filter(name -> name.matches(
+                        "MINIO_(NOTIFY|AUDIT)_[A-Z]+_ENABLE(_.*)?|MINIO_KMS_.*|MINIO_IDENTITY_LDAP_SERVER_ADDR"))
                 .anyMatch(name -> !first(name).orElseThrow().isOff());
     }
 

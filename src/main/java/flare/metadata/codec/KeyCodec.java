@@ -47,6 +47,8 @@ public final class KeyCodec {
                 .setName(key.name())
                 .setFileKey(key.fileKey())
                 .setWrapped(ByteString.copyFrom(HEX.parseHex(key.wrapped())))
+                .setVaultMount(key.vault().map(VaultWrapping::mount).orElse(""))
+                .setVaultKey(key.vault().map(VaultWrapping::key).orElse(""))
                 .setVaultCiphertext(key.vault().map(VaultWrapping::ciphertext).orElse(""))
                 .addAllRetiredFileKeys(key.vault().map(VaultWrapping::retired).orElse(List.of()))
                 .setCreatedMillis(key.created().toEpochMilli())
@@ -62,7 +64,11 @@ public final class KeyCodec {
                 key.getName(),
                 key.getVaultCiphertext().isEmpty()
                         ? Optional.empty()
-                        : Optional.of(new VaultWrapping(key.getVaultCiphertext(), key.getRetiredFileKeysList())));
+                        : Optional.of(new VaultWrapping(
+                                key.getVaultMount(),
+                                key.getVaultKey(),
+                                key.getVaultCiphertext(),
+                                key.getRetiredFileKeysList())));
     }
 
     public static UuidValue encode(Salt salt) {

@@ -7,7 +7,6 @@ import flare.metadata.FeatureLevel;
 import flare.model.Fault;
 import flare.model.FlareException;
 import flare.model.encryption.MasterKey;
-import flare.model.encryption.VaultWrapping;
 import flare.model.layout.Coding;
 import flare.object.EncryptionKeys.Peers;
 import flare.object.EncryptionKeys.Shares;
@@ -139,8 +138,7 @@ final class FileKeys {
         Optional<SecretKey256> secret = key.isInVault()
                 ? vault.find(fingerprint)
                 : findStatic(fingerprint).or(() -> find(fingerprint));
-        return secret.map(found ->
-                new FileKey(found, key.vault().map(wrapping -> new VaultWrapping(wrapping.ciphertext(), List.of()))));
+        return secret.map(found -> new FileKey(found, key.vault().map(wrapping -> wrapping.withRetired(List.of()))));
     }
 
     /** Returns a file key from memory, the file, Vault or another process. A key from a process is added to the file. */

@@ -1,7 +1,6 @@
 package flare.object.common;
 
 import flare.model.encryption.MasterKey;
-import flare.model.encryption.VaultWrapping;
 import flare.object.crypto.FileKey;
 import flare.object.crypto.SecretKey256;
 import java.security.SecureRandom;
@@ -42,7 +41,7 @@ record MasterKeyFactory(SecureRandom random, Clock clock) {
                 last.wrapped(),
                 last.created(),
                 last.name(),
-                last.vault().map(wrapping -> new VaultWrapping(wrapping.ciphertext(), List.copyOf(retired)))));
+                last.vault().map(wrapping -> wrapping.withRetired(retired))));
         return keys;
     }
 

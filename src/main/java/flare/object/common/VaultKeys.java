@@ -110,7 +110,7 @@ final class VaultKeys {
     }
 
     private CompletableFuture<Outcome> decrypt(MasterKey key, Outcome before) {
-        return call(transit -> transit.decrypt(key.vault().orElseThrow().ciphertext(), key.fileKey()))
+        return call(transit -> transit.decrypt(key.vault().orElseThrow(), key.fileKey()))
                 .handle((secret, failure) -> {
                     if (failure == null) {
                         if (before.problem().isPresent()) {
@@ -202,7 +202,10 @@ final class VaultKeys {
         String subject = vault.map(EncryptionSource.Vault::settings)
                 .map(settings ->
                         settings.keyPath() + " at " + settings.address().orElseThrow())
-                .orElse("an unknown key");
+                .orElseGet(() -> inVault.getLast()
+                        .vault()
+                        .map(last -> last.mount() + "/keys/" + last.key())
+                        .orElseThrow());
         return Optional.of(new EncryptionKeys.Vault(
                 subject,
                 masterKeys.isEmpty() || masterKeys.getLast().isInVault(),

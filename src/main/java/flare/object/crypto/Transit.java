@@ -64,23 +64,55 @@ public final class Transit {
     /** @param settings must have an address */
     public Transit(VaultSettings settings) {
         this.settings = settings;
-        this.address = settings.address().orElseThrow().toString().replaceFirst("/+$", "");
+        this.address = settings.address().orElseThrow().toString().replaceFirst("(/v1)?/*$", "");
     }
 
     /** Returns a new file key that Vault has decrypted once. Unlike encrypt, datakey never creates a transit key. */
     public FileKey generate() throws Failure {
-        JsonNode data = call("datakey/plaintext", Map.of("bits", Byte.SIZE * SecretKey256.BYTES));
+        JsonNode data = call(
+                settings.mount() + "/datakey/plaintext/" + settings.key(),
+                Map.of("bits", Byte.SIZE * SecretKey256.BYTES));
         VaultWrapping wrapping;
         try {
-            wrapping = new VaultWrapping(data.path("ciphertext").asText(), List.of());
+            wrapping = new VaultWrapping(
+                    settings.mount(), settings.key(), data.path("ciphertext").asText(), List.of());
         } catch (IllegalArgumentException e) {
             throw new Failure(address + " returned no valid ciphertext", false);
         }
         return new FileKey(decrypt(wrapping.ciphertext(), keyIn(data).fingerprint()), Optional.of(wrapping));
     }
 
+    /**
+     * Decrypts a stored key. The settings may name a copy of its transit key, as after a move of the mount. They may also name
+     * another key, which only new file keys use.
+     */
+    public SecretKey256 decrypt(VaultWrapping wrapping, String fingerprint) throws Failure {
+        try {
+            return decrypt(wrapping.ciphertext(), fingerprint);
+        } catch (Failure configured) {
+            if (!configured.refusal
+                    || (wrapping.mount().equals(settings.mount())
+                            && wrapping.key().equals(settings.key()))) {
+                throw configured;
+            }
+            try {
+                return decrypt(wrapping.mount(), wrapping.key(), wrapping.ciphertext(), fingerprint);
+            } catch (Failure original) {
+                throw new Failure(
+                        configured.getMessage() + ". The key was wrapped with " + wrapping.mount() + "/keys/"
+                                + wrapping.key() + ", but " + original.getMessage(),
+                        original.refusal);
+            }
+        }
+    }
+
+    /** Decrypts with the transit key in the settings. */
     public SecretKey256 decrypt(String ciphertext, String fingerprint) throws Failure {
-        SecretKey256 key = keyIn(call("decrypt", Map.of("ciphertext", ciphertext)));
+        return decrypt(settings.mount(), settings.key(), ciphertext, fingerprint);
+    }
+
+    private SecretKey256 decrypt(String mount, String name, String ciphertext, String fingerprint) throws Failure {
+        SecretKey256 key = keyIn(call(mount + "/decrypt/" + name, Map.of("ciphertext", ciphertext)));
         if (!key.fingerprint().equals(fingerprint)) {
             throw new Failure(address + " returned a key other than " + fingerprint, false);
         }
@@ -96,8 +128,8 @@ public final class Transit {
         }
     }
 
-    private JsonNode call(String operation, Map<String, Object> body) throws Failure {
-        URI url = URI.create(address + "/v1/" + settings.mount() + "/" + operation + "/" + settings.key());
+    private JsonNode call(String path, Map<String, Object> body) throws Failure {
+        URI url = URI.create(address + "/v1/" + path);
         String token = readToken();
         HttpRequest.Builder request = HttpRequest.newBuilder(url)
                 .header("X-Vault-Token", token)
@@ -128,7 +160,7 @@ public final class Transit {
             }
             return token;
         } catch (IOException e) {
-            throw new Failure(SecretFile.explain(file, e), false);
+            throw new Failure(SecretFile.explain(file, e).replaceFirst("\\.$", ""), false);
         }
     }
 
@@ -159,7 +191,7 @@ public final class Transit {
             try {
                 builder.sslContext(TrustedCertificates.parseExclusive(SecretFile.readLeniently(file)));
             } catch (IOException e) {
-                throw new Failure(SecretFile.explain(file, e), false);
+                throw new Failure(SecretFile.explain(file, e).replaceFirst("\\.$", ""), false);
             } catch (GeneralSecurityException e) {
                 throw new Failure("the CA file " + file + " has no valid certificate in PEM format", false);
             }

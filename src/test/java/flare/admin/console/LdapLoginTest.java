@@ -126,7 +126,7 @@ class LdapLoginTest {
         await().until(() -> write(signer, "anna/a") == 403);
         assertThat(page.get("/console/me").status()).isEqualTo(401);
         assertThat(admin("GET", "users/anna", "").json().path("suspension").asText())
-                .contains("no longer has");
+                .contains("no longer finds");
     }
 
     @Test

@@ -96,7 +96,8 @@ class ConnectorTest extends DirectoryFixture {
     void readsThePasswordFileForEachConnection(@TempDir Path folder) throws IOException {
         Path file = folder.resolve("password");
         configure("bind-password = null, bind-password-file = \"" + file + "\"");
-        assertUnavailable("there is no such file");
+        assertThat(assertFails(attempt("anna", "x"), Kind.UNAVAILABLE, "there is no such file"))
+                .hasMessageNotContaining(file.toString());
 
         Files.writeString(file, "\uFEFF" + TestDirectory.LOOKUP_PASSWORD + "\r\n");
         assertThat(logIn("anna").isActive()).isTrue();

@@ -117,6 +117,20 @@ class DirectoryLoginTest extends DirectoryFixture {
     }
 
     @Test
+    void linksReferOnlyToPeopleAndGroupsBelowTheirBases() throws Exception {
+        String unit = "ou=Teams," + TestDirectory.GROUPS;
+        String misplaced = "cn=Domain Users," + TestDirectory.PEOPLE;
+        ldap.server.add(unit, new Attribute("objectClass", "organizationalUnit"));
+        ldap.server.add(misplaced, new Attribute("objectClass", "group"));
+
+        List<String> found = await(directory.search(searches -> Stream.of(unit, misplaced, dn("anna"), groupDn("Staff"))
+                .flatMap(dn -> searches.findDn(dn).stream())
+                .toList()));
+
+        assertThat(found).containsExactly(dn("anna"), groupDn("Staff"));
+    }
+
+    @Test
     void acceptsGroupFromAReplicationConflict() throws Exception {
         ldap.join("anna", "Sales\nCNF:1");
         assertThat(logIn("anna").directoryAccount().orElseThrow().groups())
@@ -127,7 +141,7 @@ class DirectoryLoginTest extends DirectoryFixture {
     void storesNobodyWithoutALinkedGroup() throws Exception {
         ldap.addPerson("bob", "Guests");
 
-        assertFails(attempt("bob", password("bob")), Kind.DENIED, "no permissions", "--ldap-dn");
+        assertFails(attempt("bob", password("bob")), Kind.DENIED, "no permissions");
         assertThat(await(users.list("", 10)).users()).isEmpty();
 
         link(new GroupName("just-bob"), dn("bob"));

@@ -129,7 +129,7 @@ class DirectorySyncTest extends DirectoryFixture {
 
         assertThat(second.name().value()).isEqualTo("anna@ldap");
         assertThat(second.keys()).isEmpty();
-        assertThat(rejectionOfKey()).get().asString().contains("no longer has the account");
+        assertThat(rejectionOfKey()).get().asString().contains("no longer finds the account");
         assertThat(user("anna@ldap").isActive()).isTrue();
     }
 

@@ -65,7 +65,7 @@ class MinioLdapTest {
         LdapSettings ldap = translate("").validate().ldap();
 
         assertThat(ldap.servers()).singleElement().hasToString(url);
-        assertThat(ldap.exposure().isPresent()).isEqualTo(isExposed);
+        assertThat(!ldap.warnings().isEmpty()).isEqualTo(isExposed);
     }
 
     @Test
@@ -88,6 +88,7 @@ class MinioLdapTest {
             SERVER_ADDR            | host:99999                 | expected ldaps://HOST
             USER_DN_SEARCH_FILTER  | (uid=anna)                 | must contain %s
             USER_DN_SEARCH_FILTER  | (&(uid=%s)                 | not a valid LDAP filter
+            USER_DN_SEARCH_FILTER  | "(uid=%s)"                 | Remove the quotes
             USER_DN_SEARCH_BASE_DN | example.com                | not a distinguished name
             GROUP_SEARCH_FILTER    | (objectClass=groupOfNames) | must contain %d
             """)
@@ -96,6 +97,17 @@ class MinioLdapTest {
         assertThatThrownBy(() -> translate("").validate())
                 .hasMessageContainingAll(LdapKey.MINIO_PREFIX + suffix, message)
                 .hasMessageNotContaining("hidden");
+    }
+
+    @Test
+    void warnsOfAGroupFilterThatComparesMembersWithTheName() {
+        set("GROUP_SEARCH_FILTER", "(|(member=%s)(memberUid=%s))");
+        assertThat(translate("").validate().ldap().warnings())
+                .singleElement()
+                .asString()
+                .contains("%d");
+        set("GROUP_SEARCH_FILTER", "(|(member=uid=%s,dc=example)(memberUid=%s))");
+        assertThat(translate("").validate().ldap().warnings()).isEmpty();
     }
 
     @Test

@@ -20,7 +20,7 @@ final class GoldenVault {
                 "ab".repeat(WrappedKey.BYTES),
                 Instant.EPOCH,
                 MasterKey.UNNAMED,
-                Optional.of(new VaultWrapping("vault:v1:Y2lwaGVydGV4dA==", List.of("file-1"))));
+                Optional.of(new VaultWrapping("transit", "flare", "vault:v1:Y2lwaGVydGV4dA==", List.of("file-1"))));
         return new EntryCodec.Entry(
                 LogTime.of(GoldenEntry.STAMP_MILLIS + 1),
                 List.of(

@@ -19,7 +19,7 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/** The two calls of Vault's transit engine that Flare uses, for one key in one namespace. */
+/** The two calls of Vault's transit engine that Flare uses, in one namespace. */
 final class FakeTransit implements AutoCloseable {
 
     static final String TOKEN = "hvs.the-token-of-this-test";
@@ -28,6 +28,9 @@ final class FakeTransit implements AutoCloseable {
 
     final List<String> calls = new CopyOnWriteArrayList<>();
     volatile String token = TOKEN;
+
+    /** The transit key that new settings name. */
+    volatile String keyName = "store";
     /** Replaces every response while it is present. */
     volatile Optional<Response> failure = Optional.empty();
 
@@ -56,13 +59,14 @@ final class FakeTransit implements AutoCloseable {
                 Optional.empty(),
                 Optional.of("team/"),
                 "keys/transit",
-                "store",
+                keyName,
                 Duration.ofNanos(1));
     }
 
     private Response respond(HttpExchange exchange) throws IOException {
         String path = exchange.getRequestURI().getPath();
         calls.add(path);
+        String name = path.substring(path.lastIndexOf('/') + 1);
         String ciphertext = Json.mapper()
                 .readTree(exchange.getRequestBody())
                 .path("ciphertext")
@@ -73,12 +77,14 @@ final class FakeTransit implements AutoCloseable {
         } else if (!token.equals(given)
                 || !"team".equals(exchange.getRequestHeaders().getFirst("X-Vault-Namespace"))) {
             return new Response(403, "{\"errors\":[\"permission denied for " + given + "\"]}");
-        } else if (path.equals("/v1/keys/transit/datakey/plaintext/store")) {
+        } else if (path.startsWith("/v1/keys/transit/datakey/plaintext/")) {
             byte[] key = new byte[32];
             new SecureRandom().nextBytes(key);
-            ciphertext = "vault:v1:" + plaintexts.size();
+            ciphertext = "vault:v1:" + plaintexts.size() + ":" + name;
             plaintexts.put(ciphertext, Base64.getEncoder().encodeToString(key));
-        } else if (!path.equals("/v1/keys/transit/decrypt/store") || !plaintexts.containsKey(ciphertext)) {
+        } else if (!path.equals("/v1/keys/transit/decrypt/" + name)
+                || !ciphertext.endsWith(":" + name)
+                || !plaintexts.containsKey(ciphertext)) {
             return new Response(400, "{\"errors\":[\"invalid ciphertext\"]}");
         }
         return new Response(

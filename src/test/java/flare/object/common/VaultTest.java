@@ -240,6 +240,22 @@ class VaultTest {
     }
 
     @Test
+    void aRotationChangesTheTransitKey() throws IOException {
+        Machine machine = new Machine(Layout.DATA_DIRECTORY, true);
+        KeyRing.NewKey key = machine.encrypt();
+        vault.keyName = "other";
+        machine.restart(true);
+        machine.requireReadable(key);
+
+        await(machine.ring.rotate(true));
+        vault.calls.clear();
+        machine.restart(true);
+
+        machine.requireReadable(key);
+        assertThat(vault.calls).containsOnly("/v1/keys/transit/decrypt/other");
+    }
+
+    @Test
     void aFailedMoveChangesNothing() throws IOException {
         Machine first = new Machine(Layout.SHARES, false);
         KeyRing.NewKey key = first.encrypt();
