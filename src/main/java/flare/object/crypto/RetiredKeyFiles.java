@@ -27,7 +27,10 @@ import org.slf4j.LoggerFactory;
 public final class RetiredKeyFiles {
 
     private static final Logger LOG = LoggerFactory.getLogger(RetiredKeyFiles.class);
-    private static final String NAMES = EncryptionSettings.FILE + "{,.tmp,.share,.share.tmp,.damaged-*,.location}";
+    private static final String NAMES =
+            EncryptionSettings.FILE + "{,.tmp,.share,.share.tmp,.share-wait,.damaged-*,.location}";
+    /** These files describe the key files, and hold no key. */
+    private static final Set<String> MARKERS = Set.of(EncryptionSettings.MARKER_FILE, ShareWait.FILE);
 
     /** @param remaining the files that may still hold a key, each with the reason if it could not be deleted */
     public record Result(boolean deletedAny, List<String> remaining) {}
@@ -69,7 +72,7 @@ public final class RetiredKeyFiles {
         boolean deletedAny = false;
         List<String> remaining = new ArrayList<>();
         for (Path file : filesIn(place)) {
-            boolean isMarker = file.endsWith(EncryptionSettings.MARKER_FILE);
+            boolean isMarker = MARKERS.contains(file.getFileName().toString());
             try {
                 boolean isOwn = !place.equals(keyFile) && !Files.isSymbolicLink(file);
                 if (isMarker ? !retired.isEmpty() : isOwn && holdsOnly(file, retired)) {

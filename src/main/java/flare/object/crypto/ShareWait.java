@@ -22,7 +22,7 @@ import java.util.stream.Collectors;
  */
 final class ShareWait {
 
-    private static final String FILE = EncryptionSettings.SHARE_FILE + "-wait";
+    static final String FILE = EncryptionSettings.SHARE_FILE + "-wait";
 
     /** The fingerprint of a key and its waiting time in milliseconds. */
     private static final Pattern LINE = Pattern.compile("(?m)^(\\S+) (\\d{1,12})$");

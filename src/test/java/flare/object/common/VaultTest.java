@@ -230,7 +230,8 @@ class VaultTest {
         stopped.settle();
         machines.remove(stopped);
         Path foreign = Files.writeString(stopped.keyFile, "ab".repeat(32));
-        assertThat(stopped.files()).hasSize(3);
+        Files.writeString(foreign.resolveSibling(EncryptionSettings.SHARE_FILE + "-wait"), "bd0f84493342b81f 31616\n");
+        assertThat(stopped.files()).hasSize(4);
 
         await(first.ring.move(true));
         stopped.restart(true);
