@@ -24,8 +24,9 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.regex.Pattern;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -47,6 +48,9 @@ final class LifecycleWorker implements Worker {
 
     private static final int POLLS_PER_DAY = 20;
 
+    /** The number of buckets that are processed together, so that buckets with few due versions share a log entry. */
+    private static final int MAX_PASSES = 32;
+
     private final BlockingMetadata metadata;
     private final LifecycleSettings settings;
     private final LifecycleDays days;
@@ -55,6 +59,7 @@ final class LifecycleWorker implements Worker {
     private final AuditLog audit;
     private final LifecycleHold hold;
     private final long term;
+    private final ExpiryPace pace;
     private final Deque<LifecycleBucket> waiting = new ArrayDeque<>();
     /** Buckets that had nothing to expire and have not been marked as processed yet. */
     private final List<Command.BucketRules> quiet = new ArrayList<>();
@@ -65,7 +70,7 @@ final class LifecycleWorker implements Worker {
 
     private Optional<BucketId> after = Optional.empty();
     private boolean acted;
-    private @Nullable Pass pass;
+    private final List<Pass> passes = new ArrayList<>();
     private String heldNote = "";
     private long expired;
     /** Items removed since the end of the last pass. */
@@ -86,6 +91,7 @@ final class LifecycleWorker implements Worker {
         this.audit = audit;
         this.hold = new LifecycleHold(metadata);
         this.term = term;
+        this.pace = new ExpiryPace(settings.rate(), System::nanoTime);
     }
 
     /** The progress of one bucket's daily lifecycle run. */
@@ -125,7 +131,7 @@ final class LifecycleWorker implements Worker {
             if (e.fault() == Fault.UNAVAILABLE) {
                 // The command may have been rejected because the log time has not reached the expiration time
                 // (midnight). Restart the pass and reread the log time, in case an operator has set it back.
-                pass = null;
+                passes.clear();
                 waiting.clear();
                 quiet.clear();
                 after = Optional.empty();
@@ -135,19 +141,21 @@ final class LifecycleWorker implements Worker {
     }
 
     private Step advance() {
-        Pass current = pass;
-        if (current != null) {
-            return current.part == Pass.Part.UPLOADS ? expireUploads(current) : expireVersions(current);
+        if (!passes.isEmpty()) {
+            return passes.getFirst().part == Pass.Part.UPLOADS ? expireUploads(passes.getFirst()) : expireVersions();
         }
-        // If processing this bucket fails, the next scan finds it again.
-        LifecycleBucket next = waiting.poll();
-        if (next == null) {
+        if (waiting.isEmpty()) {
             return quiet.isEmpty() ? scanBuckets() : recordQuietBuckets();
         }
-        if (!next.complete() && metadata.submit(new Command.IndexAges(next.id(), batch, term))) {
-            waiting.addFirst(next);
-        } else if (next.rules() != 0) {
-            pass = new Pass(next, midnight);
+        while (!waiting.isEmpty() && passes.size() < MAX_PASSES) {
+            // If processing this bucket fails, the next scan finds it again.
+            LifecycleBucket next = waiting.remove();
+            if (!next.complete() && metadata.submit(new Command.IndexAges(next.id(), batch, term))) {
+                waiting.addFirst(next);
+                break;
+            } else if (next.rules() != 0) {
+                passes.add(new Pass(next, midnight));
+            }
         }
         return new Step.Busy(0);
     }
@@ -194,34 +202,77 @@ final class LifecycleWorker implements Worker {
         return new Step.Idle(share.compareTo(MAX_POLL_INTERVAL) < 0 ? share : MAX_POLL_INTERVAL);
     }
 
-    private Step expireVersions(Pass current) {
-        BucketId bucket = current.bucket.id();
-        Query.DueVersions page =
-                metadata.read(new Query.ListDueVersions(bucket, current.midnight, days, current.after, batch));
-        if (page.rules() != current.bucket.rules() || isHeld(current.bucket)) {
-            return endPass();
+    /** Expires about one batch of versions. Reads first, so that a failed read cannot leave a command unrecorded. */
+    private Step expireVersions() {
+        List<Page> pages = readPages();
+        List<CompletionStage<Command.Expired>> commands =
+                pages.stream().map(this::startExpiry).toList();
+        long before = expired;
+        List<FlareException> failures = new ArrayList<>();
+        for (int index = 0; index < pages.size(); index++) {
+            try {
+                finishPage(pages.get(index), metadata.await(commands.get(index)));
+            } catch (FlareException e) {
+                failures.add(e);
+            }
         }
-        metrics.read(page.rowsRead());
+        if (!failures.isEmpty()) {
+            throw failures.getFirst();
+        }
+        return paced(expired - before);
+    }
+
+    private record Page(Pass pass, Query.DueVersions versions) {}
+
+    private List<Page> readPages() {
+        List<Page> pages = new ArrayList<>();
+        long rows = 0;
+        for (Pass current : List.copyOf(passes)) {
+            if (current.part == Pass.Part.UPLOADS || rows >= batch) {
+                continue;
+            }
+            Query.DueVersions page = metadata.read(
+                    new Query.ListDueVersions(current.bucket.id(), current.midnight, days, current.after, batch));
+            if (page.rules() != current.bucket.rules() || isHeld(current.bucket)) {
+                endPass(current);
+                continue;
+            }
+            metrics.read(page.rowsRead());
+            rows += page.rowsRead();
+            current.quiet = current.part == Pass.Part.VERSIONS
+                    && page.next().isEmpty()
+                    && current.after.isEmpty()
+                    && page.rowsRead() == 0;
+            pages.add(new Page(current, page));
+        }
+        return pages;
+    }
+
+    private CompletionStage<Command.Expired> startExpiry(Page read) {
+        Pass current = read.pass;
+        Query.DueVersions page = read.versions;
+        if (current.quiet || (current.part != Pass.Part.VERSIONS && page.rowsRead() == 0)) {
+            return CompletableFuture.completedStage(new Command.Expired(List.of()));
+        }
+        List<Command.Expiry> expiries =
+                page.due().stream().map(Query.DueVersion::expiry).toList();
         boolean last = page.next().isEmpty();
-        current.quiet = current.part == Pass.Part.VERSIONS && last && current.after.isEmpty() && page.rowsRead() == 0;
-        int removed = 0;
-        if (!current.quiet && (current.part == Pass.Part.VERSIONS || page.rowsRead() > 0)) {
-            List<Command.Expiry> expiries =
-                    page.due().stream().map(Query.DueVersion::expiry).toList();
-            Command.Expired done = metadata.submit(new Command.ExpireVersions(
-                    bucket, page.rules(), current.midnight, expiries, page.rechecks(), last, term));
-            done.indexes().forEach(place -> recordExpired(current, page.due().get(place)));
-            removed = done.indexes().size();
-        }
+        return metadata.start(new Command.ExpireVersions(
+                current.bucket.id(), page.rules(), current.midnight, expiries, page.rechecks(), last, term));
+    }
+
+    private void finishPage(Page read, Command.Expired done) {
+        Pass current = read.pass;
+        Query.DueVersions page = read.versions;
+        done.indexes().forEach(place -> recordExpired(current, page.due().get(place)));
         current.after = page.next();
-        if (last) {
+        if (page.next().isEmpty()) {
             boolean again = current.part == Pass.Part.VERSIONS && !current.quiet;
             current.part = again ? Pass.Part.LEFT_ALONE : Pass.Part.UPLOADS;
             if (!again && !page.abortsUploads()) {
-                endPass();
+                endPass(current);
             }
         }
-        return paced(removed);
     }
 
     private Step expireUploads(Pass current) {
@@ -229,29 +280,26 @@ final class LifecycleWorker implements Worker {
                 metadata.read(new Query.ListDueUploads(current.bucket.id(), current.midnight, days, batch));
         for (Query.DueUpload upload : due) {
             if (upload.rules() != current.bucket.rules()) {
-                return endPass();
+                return endPass(current);
             }
             // Use one command per upload, because an upload can have thousands of parts to free.
             metadata.submit(new Command.ExpireUploads(
                     List.of(upload.id()), upload.createdBeforeMillis(), term, upload.rules()));
             recordExpired(current, Kind.UPLOAD, upload.key(), upload.id().toString(), upload.rule());
         }
-        return due.size() < batch ? endPass() : paced(due.size());
+        return due.size() < batch ? endPass(current) : paced(due.size());
     }
 
-    private Step endPass() {
-        Pass ended = pass;
-        if (ended != null && ended.quiet) {
+    private Step endPass(Pass ended) {
+        if (ended.quiet) {
             quiet.add(new Command.BucketRules(ended.bucket.id(), ended.bucket.rules()));
         }
-        pass = null;
+        passes.remove(ended);
         return new Step.Busy(0);
     }
 
-    private Step paced(int removed) {
-        return removed == 0
-                ? new Step.Busy(0)
-                : new Step.Paced(Duration.ofNanos((long) (1e9 * removed / settings.rate())));
+    private Step paced(long removed) {
+        return removed == 0 ? new Step.Busy(0) : new Step.Paced(pace.pauseAfter(removed));
     }
 
     private void recordExpired(Pass current, Query.DueVersion version) {
@@ -289,8 +337,7 @@ final class LifecycleWorker implements Worker {
 
     @Override
     public Stats stats() {
-        Pass current = pass;
-        String note = current == null ? heldNote : "bucket " + current.bucket.name();
+        String note = passes.isEmpty() ? heldNote : "bucket " + passes.getFirst().bucket.name();
         return new Stats(expired, -1, note, Optional.empty());
     }
 }

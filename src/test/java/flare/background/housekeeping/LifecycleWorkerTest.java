@@ -185,6 +185,29 @@ class LifecycleWorkerTest {
                 .isEqualTo(10);
     }
 
+    @Test
+    void processesSmallBucketsTogetherAndCountsTheOthersIfOneFails() {
+        List<BucketId> buckets = new ArrayList<>();
+        for (int i = 0; i < BATCH; i++) {
+            bucket = metadata.execute(new Command.CreateBucket(new BucketName("small-" + i)));
+            buckets.add(bucket);
+            rules(expire(Lifecycles.prefix(""), 1));
+            put(KEY);
+        }
+        pass(0);
+        metadata.now = metadata.now.plus(Duration.ofDays(2));
+        metadata.execute(new Command.ControlWorker("clock", Command.WorkerAction.RESUME));
+        worker.step();
+        worker.step();
+        bucket = buckets.getFirst();
+        metadata.beforeNextCommand = () -> rules(expire(Lifecycles.prefix(""), 100));
+
+        assertThatThrownBy(worker::step).hasMessageContaining("have changed");
+        assertThat(worker.stats().done()).isEqualTo(BATCH - 1);
+        pass(0);
+        assertThat(versions()).hasSize(1);
+    }
+
     /** Invariant RP3. The worker has already processed the dates of these versions when they arrive. */
     @Test
     void expiresReplicasWithOldTimes() {
