@@ -34,7 +34,8 @@ public record RaftSettings(
         ByteSize segmentSize,
         double reserve,
         ByteSize stateWriteBuffer,
-        ByteSize stateBlockCache) {
+        ByteSize stateBlockCache,
+ ByteSize inlineBudget) {
 
     /** The minimum memory for RocksDB. With less, it would constantly flush and reread the same blocks. */
     private static final ByteSize MIN_STATE_MEMORY = ByteSize.mebibytes(1);

@@ -62,6 +62,11 @@ public abstract class ForwardingMetadata implements Metadata {
     }
 
     @Override
+    public MetadataSize size() {
+        return target.get().size();
+    }
+
+    @Override
     public Optional<String> shortage() {
         return target.get().shortage();
     }

@@ -109,6 +109,11 @@ public interface Metadata {
         return Optional.empty();
     }
 
+    /** Returns the last measurement of this process's metadata. It never blocks. */
+    default MetadataSize size() {
+        return MetadataSize.UNKNOWN;
+    }
+
     /** Returns this process's view of the Raft group, which may be stale. */
     RaftStatus status();
 

@@ -15,6 +15,7 @@ import flare.admin.doctor.HistoryCheck;
 import flare.admin.doctor.InodeCheck;
 import flare.admin.doctor.LdapCheck;
 import flare.admin.doctor.ListedDisksCheck;
+import flare.admin.doctor.MetadataSizeCheck;
 import flare.admin.doctor.MinioPoliciesCheck;
 import flare.admin.doctor.NodeCertificateCheck;
 import flare.admin.doctor.NodesCheck;
@@ -165,6 +166,7 @@ final class DoctorFactory {
                 settings.raft().bootstrapsAlone(),
                 !settings.node().disks().isEmpty(),
                 !settings.node().peers().isEmpty()));
+        checks.add(MetadataSizeCheck.create(services.metadata()));
         checks.add(new NodesCheck(
                 services.metadata(),
                 () -> services.nodeMap().nodes().stream()

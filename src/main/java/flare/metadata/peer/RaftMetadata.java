@@ -6,6 +6,7 @@ import flare.metadata.ChangeSignal;
 import flare.metadata.Command;
 import flare.metadata.FsckReport;
 import flare.metadata.Metadata;
+import flare.metadata.MetadataSize;
 import flare.metadata.PeerIds;
 import flare.metadata.Query;
 import flare.metadata.RaftPeerView;
@@ -248,6 +249,11 @@ public final class RaftMetadata implements Metadata, AutoCloseable {
     @Override
     public Optional<String> lostFiles() {
         return gate.lostFiles();
+    }
+
+    @Override
+    public MetadataSize size() {
+        return peers.serving().node().size();
     }
 
     @Override

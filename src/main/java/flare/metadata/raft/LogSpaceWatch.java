@@ -1,6 +1,7 @@
 package flare.metadata.raft;
 
 import flare.config.RaftSettings;
+import flare.metadata.MetadataSize;
 import flare.metadata.files.LogUsage;
 import flare.metadata.group.LogReport;
 import flare.metadata.rows.StoreMemory;
@@ -27,12 +28,14 @@ final class LogSpaceWatch {
     private static final int COMPACTION_BACKOFF_FACTOR = 5;
 
     private final LogSpace rules;
+    private final long inlineBudgetBytes;
     private final LiveState live;
     private final Path current;
     private final Path state;
     private final MetadataStateMachine stateMachine;
     private final StateMachineCallbacks host;
     private volatile LogUsage usage = LogUsage.UNKNOWN;
+    private volatile MetadataSize size = MetadataSize.UNKNOWN;
     private volatile Optional<Double> freeShare = Optional.empty();
     private volatile long freeMeasuredNanos = System.nanoTime();
     private long nextCompactionNanos = System.nanoTime();
@@ -46,6 +49,7 @@ final class LogSpaceWatch {
             MetadataStateMachine stateMachine,
             StateMachineCallbacks host) {
         this.rules = new LogSpace(settings.reserve(), StoreMemory.orDefault(settings.stateWriteBuffer()));
+        this.inlineBudgetBytes = settings.inlineBudget().bytes();
         this.live = live;
         this.current = current;
         this.state = state;
@@ -59,6 +63,7 @@ final class LogSpaceWatch {
         live.read(opened -> {
             try {
                 usage = LogUsage.measure(current, state);
+                size = MetadataSize.onDisk(usage.tableBytes(), inlineBudgetBytes, usage.totalBytes());
                 freeSpace(opened, usage);
             } catch (IOException | UncheckedIOException e) {
                 // RocksDB refuses files that it is compacting itself. A failed disk also fails the next apply.
@@ -92,6 +97,10 @@ final class LogSpaceWatch {
             long free = Math.max(0, disk.getUsableSpace() - rules.headroomBytes(usage));
             freeShare = total == 0 ? Optional.empty() : Optional.of((double) free / total);
         }
+    }
+
+    MetadataSize size() {
+        return size;
     }
 
     Optional<Double> freeShare() {

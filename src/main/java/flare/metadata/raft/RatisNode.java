@@ -2,6 +2,7 @@ package flare.metadata.raft;
 
 import flare.config.RaftSettings;
 import flare.metadata.ChangeSignal;
+import flare.metadata.MetadataSize;
 import flare.metadata.RaftStatus;
 import flare.metadata.codec.EncodedEnvelope;
 import flare.metadata.files.MetaDirectory;
@@ -291,6 +292,10 @@ public final class RatisNode implements CommandLog, AutoCloseable {
     /** Returns the fraction of the peer's disk that was free at the last measurement, if there was one. */
     public Optional<Double> freeShare() {
         return logSpace.freeShare();
+    }
+
+    public MetadataSize size() {
+        return logSpace.size();
     }
 
     public int snapshotFailures() {

@@ -72,6 +72,7 @@ public final class Store implements AutoCloseable {
     private final StoreOptions options;
     private final RocksDB db;
     private final SpaceCompaction compaction;
+    private final TableFiles tables;
     /** The number of entries written since the last flush that {@link #write} triggered. */
     private int entriesInMemory;
 
@@ -90,6 +91,14 @@ public final class Store implements AutoCloseable {
         }
         db = ExitGuard.call(() -> RocksDB.open(options.database, directory.toString(), descriptors, opened));
         compaction = new SpaceCompaction(this, db);
+        tables = new TableFiles(this, db, options.database.maxOpenFiles());
+        try {
+            tables.requireComplete();
+        } catch (RocksDBException e) {
+            opened.forEach(ColumnFamilyHandle::close);
+            ExitGuard.close(db);
+            throw e;
+        }
         latest = new ReadOptions();
         unlogged = new WriteOptions().setDisableWAL(true);
         ColumnFamilyHandle empty = opened.get(0);
@@ -143,7 +152,7 @@ public final class Store implements AutoCloseable {
                         + " has column families that this version of Flare does not know: " + unknown
                         + ". Start a newer version on this node.");
             }
-            StoreOptions options = new StoreOptions(memory, compacts);
+            StoreOptions options = new StoreOptions(memory, compacts, TableFiles.chooseOpenLimit(directory));
             try {
                 return new Store(directory, options, existing);
             } catch (RocksDBException e) {
@@ -277,10 +286,11 @@ public final class Store implements AutoCloseable {
         }
     }
 
-    /** See {@link SpaceCompaction#compactOneFamily}. */
+    /** See {@link SpaceCompaction#compactOneFamily} and {@link TableFiles#maintain}. */
     public void compact(long minGainBytes, long spareBytes) throws IOException {
         try {
             compaction.compactOneFamily(minGainBytes, spareBytes);
+            tables.maintain(spareBytes);
         } catch (RocksDBException e) {
             throw failure("Cannot compact the metadata", e);
         }

@@ -66,6 +66,7 @@ final class Upload {
     private final BodyChecks.Run checks;
     private final ClusterSettings cluster;
     private final ObjectSettings settings;
+    private final int inlineLimitBytes;
     private final ParityMemory parityMemory;
     private final CodingPause codingPause;
     private final AttemptedCopies attempts = new AttemptedCopies();
@@ -94,6 +95,7 @@ final class Upload {
         this.spec = spec;
         this.checks = spec.checks().start();
         this.settings = environment.settings();
+        this.inlineLimitBytes = environment.metadata().size().limitInlineBytes(settings.inlineLimit().toInt());
         this.cluster = spec.rewrite().orElseGet(environment.cluster());
         this.context = new UploadContext(
                 environment,
@@ -203,7 +205,7 @@ final class Upload {
     }
 
     private int inlineBytes() {
-        return spec.rewrite().isPresent() ? 0 : settings.inlineLimit().toInt();
+        return spec.rewrite().isPresent() ? 0 : inlineLimitBytes;
     }
 
     private long smallBytes() {

@@ -106,6 +106,7 @@ abstract class MetadataActorFixture {
                 ByteSize.mebibytes(1),
                 0.05,
                 ByteSize.mebibytes(8),
-                ByteSize.mebibytes(8));
+                ByteSize.mebibytes(8),
+ByteSize.mebibytes(8192));
     }
 }

@@ -195,7 +195,8 @@ public final class RaftCluster implements AutoCloseable {
                 ByteSize.mebibytes(1),
                 0,
                 ByteSize.mebibytes(8),
-                ByteSize.mebibytes(8));
+                ByteSize.mebibytes(8),
+ByteSize.mebibytes(8192));
     }
 
     public static SessionSettings sessions() {

@@ -1,0 +1,57 @@
+package flare.harness;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import flare.metadata.MetadataSize;
+import flare.testing.Seed;
+import java.io.IOException;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+@Tag("slow")
+class InlineBudgetTest {
+
+    private static final int OBJECTS = 40;
+
+    @Test
+    void smallObjectsGoToTheDataNodesOnceTheMetadataIsLarge(@TempDir Path directory) throws IOException {
+        try (EmbeddedServer server =
+                new EmbeddedServer(directory, "flare.raft { inline-budget = 100KiB, snapshot-entries = 20 }")) {
+            assertThat(server.objects.put("first", body(0))).isEqualTo(200);
+            assertThat(countChunks(server)).isZero();
+            for (int number = 1; number <= OBJECTS; number++) {
+                assertThat(server.objects.put("fill/" + number, body(number))).isEqualTo(200);
+            }
+            await().until(() -> {
+                server.objects.put("empty", new byte[0]);
+                return server.admin("/metrics").body().contains("flare_metadata_inline_stopped 1");
+            });
+
+            long before = countChunks(server);
+            assertThat(server.objects.put("packed", body(0))).isEqualTo(200);
+            assertThat(server.objects.put("tiny", new byte[64])).isEqualTo(200);
+            assertThat(countChunks(server)).isEqualTo(before + 1);
+            assertThat(server.objects.get("packed")).hasValue(body(0));
+            assertThat(server.objects.get("first")).hasValue(body(0));
+            assertThat(server.command("doctor", "--all").output()).contains("new small objects go to the data nodes");
+        }
+    }
+
+    @Test
+    void theBudgetIsAtMostATenthOfTheDisk() {
+        assertThat(MetadataSize.onDisk(0, 8L << 30, 20L << 30).inlineBudgetBytes()).isEqualTo(2L << 30);
+        assertThat(MetadataSize.onDisk(0, 8L << 30, 1L << 40).inlineBudgetBytes()).isEqualTo(8L << 30);
+        assertThat(MetadataSize.onDisk(0, 8L << 30, 1L << 30).inlineBudgetBytes()).isEqualTo(256L << 20);
+    }
+
+    private static byte[] body(int number) {
+        return new Body(Seed.VALUE + number, 4096).bytes();
+    }
+
+    private static long countChunks(EmbeddedServer server) throws IOException {
+        return server.json("/admin/status").at("/counts/chunks").asLong(-1);
+    }
+}

@@ -1,0 +1,107 @@
+package flare.metadata.rows;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import flare.metadata.state.States;
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+import org.rocksdb.ReadOptions;
+import org.rocksdb.RocksDBException;
+import org.rocksdb.WriteBatchWithIndex;
+
+/** Each flush writes ascending keys, so RocksDB itself never merges the tables. */
+@Tag("slow")
+class TableFilesTest {
+
+    private static final List<Family> FAMILIES = List.of(
+            Family.BLOB, Family.CHUNK, Family.EXTENTS, Family.USAGE, Family.NODE, Family.USER, Family.DOCUMENT, Family.BUCKET);
+    private static final int FLUSHES = TableFiles.MAX_OPEN * 3 / 2 / FAMILIES.size();
+
+    @TempDir
+    Path directory;
+
+    @Test
+    void mergesSmallTablesIfThereIsSpace() throws Exception {
+        int flushes = 3 * TableFiles.MIN_MERGED_TABLES;
+        try (Store store = Store.open(directory, States.MEMORY)) {
+            write(store, flushes);
+            store.compact(Long.MAX_VALUE, 0);
+            assertThat(tables()).hasSize(flushes * FAMILIES.size());
+
+            await().ignoreExceptionsInstanceOf(IOException.class).until(() -> {
+                store.compact(Long.MAX_VALUE, Long.MAX_VALUE);
+                return tables().size() < TableFiles.MIN_MERGED_TABLES * FAMILIES.size();
+            });
+            readAll(store, flushes);
+        }
+    }
+
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void limitsTheOpenTablesAndStillDetectsAMissingOneAtTheStart() throws Exception {
+        try (Store store = Store.open(directory, States.MEMORY)) {
+            write(store, FLUSHES);
+            readAll(store, FLUSHES);
+            assertThat(tables()).hasSize(FLUSHES * FAMILIES.size());
+            assertThat(countOpenTables()).isBetween(1L, (long) TableFiles.MAX_OPEN);
+        }
+        try (Store store = Store.open(directory, States.MEMORY)) {
+            readAll(store, FLUSHES);
+            assertThat(countOpenTables()).isBetween(1L, (long) TableFiles.MAX_OPEN);
+        }
+        File lost = tables().get(tables().size() / 2);
+        Files.delete(lost.toPath());
+        assertThatThrownBy(() -> Store.open(directory, States.MEMORY).close())
+                .isInstanceOf(DamagedStateException.class)
+                .hasMessageContaining(lost.getName());
+    }
+
+    private static void write(Store store, int flushes) throws RocksDBException, IOException {
+        for (int flush = 0; flush < flushes; flush++) {
+            try (WriteBatchWithIndex batch = new WriteBatchWithIndex()) {
+                for (Family family : FAMILIES) {
+                    batch.put(store.writeHandle(family), Keys.number(flush), Keys.number(flush));
+                }
+                store.write(batch, Set.of());
+            }
+            store.flush();
+            store.compact(Long.MAX_VALUE, 0);
+        }
+    }
+
+    private static void readAll(Store store, int flushes) {
+        try (ReadOptions latest = new ReadOptions()) {
+            for (Family family : FAMILIES) {
+                for (int flush = 0; flush < flushes; flush++) {
+                    assertThat(store.get(family, Keys.number(flush), latest)).isEqualTo(Keys.number(flush));
+                }
+            }
+        }
+    }
+
+    private List<File> tables() {
+        return Stream.of(directory.toFile().listFiles((_, name) -> name.endsWith(".sst"))).sorted().toList();
+    }
+
+    private long countOpenTables() throws IOException {
+        String prefix = directory.toRealPath().toString();
+        long open = 0;
+        for (File descriptor : new File("/proc/self/fd").listFiles()) {
+            String target = descriptor.getCanonicalPath();
+            open += target.startsWith(prefix) && target.endsWith(".sst") ? 1 : 0;
+        }
+        return open;
+    }
+}
