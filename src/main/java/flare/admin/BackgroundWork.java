@@ -2,6 +2,7 @@ package flare.admin;
 
 import flare.admin.json.RepairStatus;
 import flare.admin.json.WorkerStatus;
+import flare.background.repair.JoinReport;
 import flare.background.repair.check.DiskReport;
 import flare.background.repair.check.ReclaimReport;
 import flare.background.repair.check.RemovalReport;
@@ -11,7 +12,9 @@ import flare.model.NodeId;
 import java.net.URI;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
@@ -34,6 +37,9 @@ public interface BackgroundWork {
 
     /** Asks the data node at the URL for its identity and adds it to the node map. */
     CompletionStage<NodeId> addNode(URI url, String zone, Optional<Double> weight);
+
+    /** Registers the data nodes of a data-only machine, given with their addresses. Repeating it changes nothing. */
+    CompletionStage<JoinReport> join(Map<UUID, URI> nodes);
 
     CompletionStage<RebalanceReport> rebalance();
 

@@ -29,12 +29,17 @@ public final class LocalProcess implements ProcessStatus {
         this.raft = raft;
     }
 
-    /** @param notReadyReasons the reasons why the data nodes of this process cannot serve requests */
-    public static LocalProcess dataOnly(Supplier<CompletionStage<List<String>>> notReadyReasons) {
+    /**
+     * @param notReadyReasons the reasons why the data nodes of this process cannot serve requests
+     * @param peers the machines with the metadata, if they are known
+     */
+    public static LocalProcess dataOnly(Supplier<CompletionStage<List<String>>> notReadyReasons, List<String> peers) {
+        String remedy = peers.isEmpty()
+                ? "Send the request to an API process"
+                : "Run the command on a machine with metadata: " + String.join(", ", peers);
         return new LocalProcess(
                 notReadyReasons,
-                () -> new FlareException(
-                        Fault.INVALID_REQUEST, "This process runs only data nodes. Send the request to an API process"),
+                () -> new FlareException(Fault.INVALID_REQUEST, "This process runs only data nodes. " + remedy),
                 null);
     }
 

@@ -15,6 +15,7 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.charset.StandardCharsets;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.Optional;
@@ -36,6 +37,15 @@ import org.apache.pekko.http.javadsl.model.headers.RawHeader;
  */
 public final class PeerCalls {
 
+    /** The call with which a data-only machine announces its disks. */
+    public static final String JOIN_PATH = "/admin/nodes/join";
+
+    /** The cluster and the process in the token for {@link #JOIN_PATH}, because a new machine knows neither. */
+    public static final UUID UNKNOWN = new UUID(0, 0);
+
+    /** The start of the error for a call that is not allowed. Callers of other versions match this text. */
+    public static final String NOT_AUTHORIZED = "A node token does not authorize ";
+
     /**
      * The only calls that a node token authorizes. Without this restriction, the token would grant full admin access.
      */
@@ -49,6 +59,7 @@ public final class PeerCalls {
             "POST " + ClusterTrace.PEER_PATH,
             "POST " + LinkCheck.SAMPLE_PATH,
             "POST " + LinkCheck.MEASURE_PATH,
+            "POST " + JOIN_PATH,
             "POST /admin/reclaim");
 
     private static final String CLOCK_HEADER = "flare-clock";
@@ -74,6 +85,23 @@ public final class PeerCalls {
         this.clock = clock;
     }
 
+    /** An error response of the other process. */
+    public static final class RejectedException extends IOException {
+
+        private static final long serialVersionUID = 1;
+
+        private final String body;
+
+        public RejectedException(String message, byte[] body) {
+            super(message);
+            this.body = new String(body, StandardCharsets.UTF_8);
+        }
+
+        public boolean mentions(String text) {
+            return body.contains(text);
+        }
+    }
+
     /** Returns true if the request carries a node token, valid or not. */
     public static boolean isPeerCall(HttpRequest request) {
         return request.getHeader(NodeToken.HEADER).isPresent();
@@ -97,17 +125,19 @@ public final class PeerCalls {
         String target = request.getHeader(GuardHeaders.RAW_TARGET)
                 .map(header -> header.value())
                 .orElse("");
-        if (!ALLOWED.contains(method + " " + target.replaceFirst("\\?.*", ""))) {
-            return Optional.of(unauthorized("A node token does not authorize " + method + " " + target));
+        String path = target.replaceFirst("\\?.*", "");
+        boolean joins = path.equals(JOIN_PATH);
+        if (!ALLOWED.contains(method + " " + path)) {
+            return Optional.of(unauthorized(NOT_AUTHORIZED + method + " " + target));
         }
         try {
             UUID tokenCluster = NodeToken.check(
                     secret,
                     request.getHeader(NodeToken.HEADER).orElseThrow().value(),
-                    new NodeToken.Call(method, target, OpenSession.processOf(self)),
+                    new NodeToken.Call(method, target, joins ? UNKNOWN : OpenSession.processOf(self)),
                     clock.millis(),
                     TOKEN_TTL.multipliedBy(2));
-            return tokenCluster.equals(cluster.get())
+            return joins || tokenCluster.equals(cluster.get())
                     ? Optional.empty()
                     : Optional.of(unauthorized("The node token belongs to another cluster, " + tokenCluster));
         } catch (NodeTokenException e) {
@@ -141,8 +171,8 @@ public final class PeerCalls {
                 })
                 .thenCompose(response -> response.statusCode() == 200
                         ? CompletableFuture.completedStage(response.body())
-                        : CompletableFuture.failedStage(
-                                new IOException(admin + path + " returned status " + response.statusCode())));
+                        : CompletableFuture.failedStage(new RejectedException(
+                                admin + path + " returned status " + response.statusCode(), response.body())));
     }
 
     private CompletionStage<java.net.http.HttpResponse<byte[]>> send(

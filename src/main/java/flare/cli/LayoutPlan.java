@@ -28,7 +28,7 @@ import java.util.stream.Collectors;
  * @param recodes true if stored stripes are too wide for the remaining machines
  */
 record LayoutPlan(List<NodeStatus> leaving, List<String> settings, boolean recodes) {
-    private static final int MIN_MACHINES = CodingChange.MIN_ZONES;
+    static final int MIN_MACHINES = CodingChange.MIN_ZONES;
 
     /** Throws {@link CommandFailedException} if the other machines would have too little space or redundancy. */
     static LayoutPlan toRetire(Status status, String machine) {

@@ -32,7 +32,7 @@ import picocli.CommandLine.Parameters;
 final class MachineCommand extends CommandGroup {
     private static final String RAFT = "/admin/raft";
 
-    record MachineStatus(String name, long disks, long usableDisks, long bytes, long voters) {}
+    record MachineStatus(String name, long disks, long usableDisks, long bytes, long voters, boolean dataOnly) {}
 
     @Command(name = "list", description = "List the machines with their disks and votes.")
     void list(@Mixin AdminConnection server) {
@@ -42,13 +42,14 @@ final class MachineCommand extends CommandGroup {
                 machines,
                 (all, out) -> Text.table(
                         out,
-                        List.of("MACHINE", "USABLE DISKS", "BYTES", "VOTERS"),
+                        List.of("MACHINE", "USABLE DISKS", "BYTES", "VOTERS", "ROLE"),
                         all,
                         machine -> List.of(
                                 machine.name(),
                                 machine.usableDisks() + " of " + machine.disks(),
                                 Text.bytes(machine.bytes()),
-                                Long.toString(machine.voters()))));
+                                Long.toString(machine.voters()),
+                                machine.dataOnly() ? "data only" : "full")));
     }
 
     @Command(
@@ -81,14 +82,29 @@ final class MachineCommand extends CommandGroup {
             throw LayoutPlan.refusal(
                     "Without " + machine + ", too few voters of the metadata respond. See 'flare raft status'.");
         }
+        boolean hasPeers = on(machine, peers).findAny().isPresent();
+        long staying = Stream.of(peers)
+                .map(MachineCommand::hostOf)
+                .filter(host -> !host.equals(machine))
+                .distinct()
+                .count();
+        if (hasPeers && staying < LayoutPlan.MIN_MACHINES) {
+            throw LayoutPlan.refusal("Only " + Text.count(staying, "machine")
+                    + " with metadata would remain, but surviving" + " the loss of one needs " + LayoutPlan.MIN_MACHINES
+                    + ". Add a machine without --data-only first.");
+        }
         List<String> steps = new ArrayList<>(plan.describe());
-        steps.add("remove the Raft peers of " + machine + " once you have stopped its server");
+        if (hasPeers) {
+            steps.add("remove the Raft peers of " + machine + " once you have stopped its server");
+        }
         server.show(steps, (all, out) -> out.println("Plan: " + String.join("; ", all) + "."));
         if (!dryRun) {
             new LayoutChange(server).run(plan);
             removePeers(server, machine);
-            server.printText(out -> out.println(machine
-                    + " is retired. Take it off the list of peers on the other machines, and do not start it again."));
+            String next = hasPeers
+                    ? "Take it off the list of peers on the other machines, and do not start it again."
+                    : "Stop its server, for example with 'systemctl disable --now flare'.";
+            server.printText(out -> out.println(machine + " is retired. " + next));
         }
     }
 
@@ -151,7 +167,8 @@ final class MachineCommand extends CommandGroup {
                         machine.getValue().stream().mapToLong(NodeStatus::bytes).sum(),
                         on(machine.getKey(), peers)
                                 .filter(RaftPeerStatus::voter)
-                                .count()))
+                                .count(),
+                        on(machine.getKey(), peers).findAny().isEmpty()))
                 .toList();
     }
 

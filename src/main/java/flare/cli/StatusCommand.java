@@ -52,8 +52,9 @@ final class StatusCommand implements Callable<Integer> {
     private void printDetails(Status status, PrintWriter out) {
         out.println("server    flare " + status.version());
         Status.Raft raft = status.raft();
-        if (raft == null && status.problem() == null) {
-            out.println("role      data only; query an API node for the cluster's status");
+        if (raft == null && status.cluster() == null) {
+            out.println(
+                    "role      data only; for the cluster's status, query an API node, such as a machine in FLARE_PEERS");
         }
         if (status.cluster() != null) {
             Status.Cluster cluster = status.cluster();

@@ -45,7 +45,7 @@ final class Exposure {
 
     private static void requireSharedSecrets(NodeSettings node, S3Settings s3) {
         List<String> missing = new ArrayList<>();
-        if (!s3.hasCredentials() && !isLoopback(node.bind())) {
+        if (node.isApi() && !s3.hasCredentials() && !isLoopback(node.bind())) {
             missing.add("the root credentials in FLARE_ROOT_ACCESS_KEY and FLARE_ROOT_SECRET_KEY");
         }
         if (node.clusterSecret().isEmpty() && node.clusterSecretFile().isEmpty()) {

@@ -26,6 +26,7 @@ public record NodeSettings(
         String bind,
         List<String> peers,
         Optional<String> advertise,
+        boolean dataOnly,
         List<URI> dataNodes,
         @Secret Optional<String> clusterSecret,
         Optional<Path> clusterSecretFile,
@@ -57,8 +58,16 @@ public record NodeSettings(
         if (peers.isEmpty() && advertise.isPresent()) {
             throw new NotAllowedException("advertise", "no value unless flare.peers is set");
         }
-        if (!peers.isEmpty() && !roles.containsAll(Set.of(Role.API, Role.DATA))) {
-            throw new NotAllowedException("roles", "[api, data], because flare.peers is set");
+        if (dataOnly && peers.isEmpty()) {
+            throw new NotAllowedException(
+                    "data-only", "false, unless --peers or FLARE_PEERS names the cluster to join");
+        }
+        if (dataOnly && !roles.equals(Set.of(Role.DATA))) {
+            throw new NotAllowedException("roles", "no value, because flare.data-only is set");
+        }
+        if (!dataOnly && !peers.isEmpty() && !roles.containsAll(Set.of(Role.API, Role.DATA))) {
+            throw new NotAllowedException(
+                    "roles", "[api, data], because flare.peers is set. To only store data, use --data-only instead");
         }
         for (URI url : dataNodes) {
             boolean http = "http".equals(url.getScheme()) || "https".equals(url.getScheme());

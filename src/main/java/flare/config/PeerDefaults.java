@@ -16,6 +16,7 @@ final class PeerDefaults {
     private static final String ORIGIN = "the defaults for flare.peers";
     private static final String PEERS = "flare.peers";
     private static final String ADVERTISE = "flare.advertise";
+    private static final String DATA_ONLY = "flare.data-only";
     private static final String DISKS = "flare.disks";
     private static final String RAFT_PEERS = "flare.raft.peers";
     private static final String RAFT_PEER = "flare.raft.peer";
@@ -66,6 +67,12 @@ final class PeerDefaults {
                 text(config, ADVERTISE),
                 isDefault(config, "flare.bind") && !peers.hosts().contains(bind) ? "0.0.0.0" : bind,
                 local);
+        if (config.getBoolean(DATA_ONLY) && peers.hosts().contains(own)) {
+            throw new InvalidSettingException("Cannot start with --data-only (FLARE_DATA_ONLY), because this machine, "
+                    + own
+                    + ", is in flare.peers, which lists the machines that hold the metadata. Remove the option, or"
+                    + " take the machine off the list on all machines.");
+        }
         List<String> members = peers.hosts().stream()
                 .map(host -> host + "@" + host + ":" + port)
                 .toList();
@@ -84,6 +91,9 @@ final class PeerDefaults {
         Map<String, Object> values = new HashMap<>();
         values.put("flare.bind", "0.0.0.0");
         values.put("flare.nodes-tls.auto", text(config, "flare.nodes-tls.ca").isEmpty());
+        if (config.getBoolean(DATA_ONLY)) {
+            values.put("flare.roles", List.of("data"));
+        }
         values.keySet().removeIf(key -> !isDefault(config, key));
         if (texts(config, DISKS).stream().allMatch(String::isBlank)) {
             if (!texts(config, "flare.data.dirs").isEmpty()) {

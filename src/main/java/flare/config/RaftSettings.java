@@ -35,7 +35,7 @@ public record RaftSettings(
         double reserve,
         ByteSize stateWriteBuffer,
         ByteSize stateBlockCache,
- ByteSize inlineBudget) {
+        ByteSize inlineBudget) {
 
     /** The minimum memory for RocksDB. With less, it would constantly flush and reread the same blocks. */
     private static final ByteSize MIN_STATE_MEMORY = ByteSize.mebibytes(1);

@@ -27,6 +27,11 @@ final class Banner {
                             out.printf("              From another machine: %s%n", remoteConsole(settings, host, url)));
         });
         out.printf("  Admin API   %s  (/health/ready, /metrics)%n", node.adminPort());
+        if (settings.node().dataOnly()) {
+            out.printf(
+                    "  Role        data only, in the cluster of %s%n",
+                    String.join(", ", settings.node().peers()));
+        }
         if (settings.node().disks().isEmpty()) {
             node.dataPorts().forEach(url -> out.printf("  Data node   %s%n", url));
             out.printf(

@@ -26,6 +26,12 @@ final class ClusterOptions {
                     + " entry of --peers that matches this machine).")
     private @Nullable String advertise;
 
+    @Option(
+            names = "--data-only",
+            description = "Join the cluster of --peers as a machine that stores data, but holds no metadata and serves"
+                    + " no clients (default: FLARE_DATA_ONLY). Do not list it in --peers.")
+    private boolean dataOnly;
+
     ClusterOptions() {}
 
     ClusterOptions(List<String> peers, @Nullable String advertise) {
@@ -40,7 +46,8 @@ final class ClusterOptions {
      */
     String addTo(String overrides, List<String> directories) {
         String options = (peers.isEmpty() ? "" : "\nflare.peers = " + quote(peers))
-                + (advertise == null ? "" : "\nflare.advertise = " + ConfigUtil.quoteString(advertise));
+                + (advertise == null ? "" : "\nflare.advertise = " + ConfigUtil.quoteString(advertise))
+                + (dataOnly ? "\nflare.data-only = true" : "");
         List<String> disks =
                 DiskList.expand(directories).stream().map(Path::toString).toList();
         // A single directory is a disk too. The data directory must stay apart from it to detect a missing mount.

@@ -100,9 +100,11 @@ final class DoctorFactory {
             Secrets.Loaded secret,
             NodesTls tls,
             DataRole data,
-            ProcessStatus process) {
+            ProcessStatus process,
+            Supplier<Set<UUID>> removedNodes) {
         List<Check> checks = localChecks(system, settings, secret, tls, data::checkedDirectories, process);
-        listedDisks(data, () -> CompletableFuture.completedStage(Set.of())).ifPresent(checks::add);
+        listedDisks(data, () -> CompletableFuture.completedStage(removedNodes.get()))
+                .ifPresent(checks::add);
         return new Doctor(checks, CHECK_TIMEOUT);
     }
 

@@ -31,9 +31,12 @@ import java.time.Clock;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.slf4j.LoggerFactory;
@@ -140,8 +143,19 @@ public final class Node implements AutoCloseable {
         RequiredFilesCheck files = RequiredFiles.start(system, metrics, shutdown);
         RequiredFiles.add(files, settings, secret, data);
         if (!settings.node().isApi()) {
-            LocalProcess process = LocalProcess.dataOnly(data.disks()::notReadyReasons);
-            Doctor doctor = DoctorFactory.ofProcess(system, settings, secret, tls, data, process)
+            Optional<ClusterJoin> join = settings.node().dataOnly()
+                    ? Optional.of(ClusterJoin.start(system, settings, secret.secret(), data, shutdown))
+                    : Optional.empty();
+            LocalProcess process = LocalProcess.dataOnly(
+                    () -> data.disks()
+                            .notReadyReasons()
+                            .thenApply(reasons -> Stream.concat(
+                                            reasons.stream(), join.flatMap(ClusterJoin::problem).stream())
+                                    .toList()),
+                    settings.node().peers());
+            Supplier<Set<UUID>> removed =
+                    () -> join.map(ClusterJoin::removedNodes).orElse(Set.of());
+            Doctor doctor = DoctorFactory.ofProcess(system, settings, secret, tls, data, process, removed)
                     .with(files);
             URI adminPort = admin.open(process, doctor, data.disks(), Optional.empty());
             shutdown.add("readiness", admin::stopping);
@@ -153,7 +167,7 @@ public final class Node implements AutoCloseable {
         LocalProcess starting = LocalProcess.starting(() -> warming.get() ? "is warming up" : api.step());
         URI adminPort = admin.open(
                 starting,
-                DoctorFactory.ofProcess(system, settings, secret, tls, data, starting),
+                DoctorFactory.ofProcess(system, settings, secret, tls, data, starting, Set::of),
                 data.disks(),
                 api.certificate());
         StartedApi started = api.start(data, secret, cluster, clients, declared, admin, onFailure);

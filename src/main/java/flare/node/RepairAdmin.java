@@ -4,6 +4,7 @@ import flare.admin.BackgroundWork;
 import flare.admin.DiskCheckLines;
 import flare.admin.json.RepairStatus;
 import flare.admin.json.WorkerStatus;
+import flare.background.repair.JoinReport;
 import flare.background.repair.Repair;
 import flare.background.repair.RepairControl;
 import flare.background.repair.check.DiskReport;
@@ -20,8 +21,10 @@ import java.time.Duration;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.actor.typed.ActorSystem;
 
@@ -90,6 +93,11 @@ record RepairAdmin(Repair repair, ActorSystem<?> system) implements BackgroundWo
     @Override
     public CompletionStage<NodeId> addNode(URI url, String zone, Optional<Double> weight) {
         return repair.addNode(url, zone, weight);
+    }
+
+    @Override
+    public CompletionStage<JoinReport> join(Map<UUID, URI> nodes) {
+        return repair.join(nodes);
     }
 
     @Override

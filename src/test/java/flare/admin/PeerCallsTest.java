@@ -50,6 +50,23 @@ class PeerCallsTest {
     }
 
     @Test
+    void aMachineThatKnowsOnlyTheSecretCanOnlyJoin() {
+        String join = PeerCalls.JOIN_PATH + "?host=node4";
+        ClusterSecret other = ClusterSecret.of("another secret, for tests only: 32 bytes and more");
+
+        assertThat(authorize("POST", join, newcomerToken(SECRET, join))).isEmpty();
+        assertThat(authorize("POST", join, newcomerToken(other, join))).isPresent();
+        assertThat(authorize("POST", join + "5", newcomerToken(SECRET, join))).isPresent();
+        assertThat(authorize("POST", "/admin/reclaim", newcomerToken(SECRET, "/admin/reclaim")))
+                .isPresent();
+    }
+
+    private String newcomerToken(ClusterSecret secret, String target) {
+        NodeToken.Call call = new NodeToken.Call("POST", target, PeerCalls.UNKNOWN);
+        return NodeToken.issue(secret, PeerCalls.UNKNOWN, call, clock.millis() + 20_000);
+    }
+
+    @Test
     void rejectsAllOtherCalls() {
         for (String target :
                 new String[] {"/admin/users", "/admin/metadata/export", "/admin/statuses", "/admin/raft"}) {

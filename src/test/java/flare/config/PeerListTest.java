@@ -7,6 +7,7 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -108,6 +109,26 @@ class PeerListTest {
         assertThat(settings.object().copies()).isEqualTo(3);
         assertThat(settings.coding().choice().auto()).isTrue();
         assertThat(Settings.of(settings.config()).raft()).isEqualTo(settings.raft());
+    }
+
+    @Test
+    void aDataOnlyMachineNeedsTheSecretAndAListWithoutItself() {
+        String dataOnly = CLUSTER + "flare.data-only = on, flare.advertise = node4.example.com\n";
+        Settings settings = Settings.load(dataOnly + "flare.s3 { root-access-key = null, root-secret-key = null }");
+
+        assertThat(settings.node().roles()).containsExactly(NodeSettings.Role.DATA);
+        assertThat(settings.nodesTls().auto()).isTrue();
+        assertThat(Settings.of(settings.config()).node()).isEqualTo(settings.node());
+        Map.of(
+                        "flare.advertise = node2.example.com", "node2.example.com, is in flare.peers",
+                        "flare.cluster-secret = null", "FLARE_CLUSTER_SECRET",
+                        "flare.peers = [], flare.advertise = null", "names the cluster to join",
+                        "flare.roles = [api, data]", "because flare.data-only is set",
+                        "flare.data-only = false, flare.roles = [data]", "use --data-only",
+                        "flare.data-only = maybe", "flare.data-only")
+                .forEach((mistake, message) -> assertThatThrownBy(() -> Settings.load(dataOnly + mistake))
+                        .isInstanceOf(InvalidSettingException.class)
+                        .hasMessageContaining(message));
     }
 
     @Test

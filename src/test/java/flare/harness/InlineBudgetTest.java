@@ -42,9 +42,12 @@ class InlineBudgetTest {
 
     @Test
     void theBudgetIsAtMostATenthOfTheDisk() {
-        assertThat(MetadataSize.onDisk(0, 8L << 30, 20L << 30).inlineBudgetBytes()).isEqualTo(2L << 30);
-        assertThat(MetadataSize.onDisk(0, 8L << 30, 1L << 40).inlineBudgetBytes()).isEqualTo(8L << 30);
-        assertThat(MetadataSize.onDisk(0, 8L << 30, 1L << 30).inlineBudgetBytes()).isEqualTo(256L << 20);
+        assertThat(MetadataSize.onDisk(0, 8L << 30, 20L << 30).inlineBudgetBytes())
+                .isEqualTo(2L << 30);
+        assertThat(MetadataSize.onDisk(0, 8L << 30, 1L << 40).inlineBudgetBytes())
+                .isEqualTo(8L << 30);
+        assertThat(MetadataSize.onDisk(0, 8L << 30, 1L << 30).inlineBudgetBytes())
+                .isEqualTo(256L << 20);
     }
 
     private static byte[] body(int number) {

@@ -337,7 +337,9 @@ final class LifecycleWorker implements Worker {
 
     @Override
     public Stats stats() {
-        String note = passes.isEmpty() ? heldNote : "bucket " + passes.getFirst().bucket.name();
+        String note = passes.isEmpty()
+                ? heldNote
+                : "bucket " + passes.getFirst().bucket.name();
         return new Stats(expired, -1, note, Optional.empty());
     }
 }

@@ -68,8 +68,10 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -145,6 +147,7 @@ public final class Repair {
     private final CopyPlanningLock planningLock;
     private final LongSupplier nanoTime = System::nanoTime;
     private final NodeTrust trust;
+    private final AnnouncedNodes announced;
     private @Nullable CompletionStage<ReclaimReport> reclaiming;
 
     public Repair(
@@ -165,6 +168,7 @@ public final class Repair {
         this.board = new ProgressBoard(metrics);
         this.metadata = new BlockingMetadata(dependencies.metadata(), settings.callTimeout());
         this.trust = new NodeTrust(sources.nodeMap());
+        this.announced = new AnnouncedNodes(dependencies.metadata(), sources, nanoTime);
         this.planningLock = new CopyPlanningLock(settings);
     }
 
@@ -191,6 +195,11 @@ public final class Repair {
     public CompletionStage<NodeId> addNode(URI url, String zone, Optional<Double> weight) {
         return new NodeAdmission(dependencies.metadata(), sources.identify(), dependencies.nodeMap()::nodes)
                 .admit(url, zone, weight);
+    }
+
+    /** Adds the data nodes of a data-only machine in the background, and reports those that are not members. */
+    public CompletionStage<JoinReport> join(Map<UUID, URI> nodes) {
+        return announced.announce(nodes);
     }
 
     /** Returns true if this process has finished a round of registering its configured data nodes. */
@@ -396,7 +405,8 @@ public final class Repair {
     private Worker nodeSync() {
         return new NodeSync(
                 metadata,
-                sources.configured(),
+                () -> Stream.concat(sources.configured().get().stream(), announced.urls().stream())
+                        .toList(),
                 sources.withCurrentScheme(),
                 sources.identify(),
                 trust.newListener(),

@@ -19,7 +19,8 @@ import java.util.stream.Stream;
  * @param compactionBytes the most that a compaction of all tables would still have to write
  * @param tableBytes the size of the state's tables
  */
-public record LogUsage(long logBytes, long freeableBytes, long compactionBytes, long freeBytes, long totalBytes, long tableBytes) {
+public record LogUsage(
+        long logBytes, long freeableBytes, long compactionBytes, long freeBytes, long totalBytes, long tableBytes) {
 
     public static final LogUsage UNKNOWN = new LogUsage(0, 0, 0, 0, 0, 0);
 

@@ -19,10 +19,14 @@ final class MetadataGauges {
                         metadata -> metadata.shortage().isPresent() ? 1 : 0)
                 .description("1 while the metadata disk has too little free space for new writes")
                 .register(metrics);
-        Gauge.builder("flare.metadata.size.bytes", source, metadata -> (double) metadata.size().bytes())
+        Gauge.builder("flare.metadata.size.bytes", source, metadata ->
+                        (double) metadata.size().bytes())
                 .description("Size of the metadata's tables on one peer")
                 .register(metrics);
-        Gauge.builder("flare.metadata.inline.stopped", source, metadata -> metadata.size().exceedsInlineBudget() ? 1 : 0)
+        Gauge.builder(
+                        "flare.metadata.inline.stopped",
+                        source,
+                        metadata -> metadata.size().exceedsInlineBudget() ? 1 : 0)
                 .description("1 while new small objects go to the data nodes, because the metadata is too large")
                 .register(metrics);
         Gauge.builder(

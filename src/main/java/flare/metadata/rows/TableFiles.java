@@ -87,9 +87,8 @@ final class TableFiles {
         List<LiveFileMetaData> run = new ArrayList<>();
         long bytes = 0;
         for (LiveFileMetaData table : tables) {
-            boolean mergeable = table.level() > 0
-                    && !table.beingCompacted()
-                    && table.size() < Math.min(SMALL_BYTES, maxBytes);
+            boolean mergeable =
+                    table.level() > 0 && !table.beingCompacted() && table.size() < Math.min(SMALL_BYTES, maxBytes);
             if (!mergeable || bytes + table.size() > maxBytes || !continues(run, table)) {
                 if (run.size() >= MIN_MERGED_TABLES) {
                     break;

@@ -1,11 +1,13 @@
 package flare.node.disks;
 
 import flare.StartFailedException;
+import flare.config.EncryptionSettings;
 import flare.config.Settings;
 import flare.model.layout.Coding;
 import flare.node.process.Await;
 import flare.util.io.IoReason;
 import flare.util.io.Ownership;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
@@ -18,6 +20,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -85,6 +88,9 @@ final class DiskStartup {
 
     private boolean tryStart(Map<Path, DiskContent> contents) {
         DiskRules.requireSeparate(contents);
+        if (settings.node().dataOnly()) {
+            rejectMetadata(contents);
+        }
         CompletableFuture<DataDirRecords.Found> reading = CompletableFuture.supplyAsync(dataDir::read, dataDirThread);
         DataDirRecords.Found found = await(reading::isDone, timeout)
                 ? reading.join()
@@ -106,6 +112,25 @@ final class DiskStartup {
         allowFormatting.run();
         openAll(contents, false);
         return true;
+    }
+
+    /** Keeps a machine from dropping out of the Raft group unnoticed, with the metadata and keys still on its disks. */
+    private void rejectMetadata(Map<Path, DiskContent> contents) {
+        Stream<Path> responsive = contents.entrySet().stream()
+                .filter(disk -> !disk.getValue().problem().equals(Optional.of(DiskMonitor.NOT_RESPONDING)))
+                .map(Map.Entry::getKey);
+        Stream.concat(responsive, settings.node().metadataDirs().stream())
+                .filter(directory -> Stream.of("meta/identity", EncryptionSettings.FILE, EncryptionSettings.SHARE_FILE)
+                        .anyMatch(name -> Files.exists(directory.resolve(name))))
+                .findFirst()
+                .ifPresent(directory -> {
+                    throw StartFailedException.misconfigured(
+                            "Cannot start with --data-only (FLARE_DATA_ONLY), because " + directory + " holds metadata"
+                                    + " or an encryption key. Start the server without the option. To convert the"
+                                    + " machine, run 'flare machine retire' for it, and then empty its disks and its"
+                                    + " data directory.",
+                            null);
+                });
     }
 
     private void startFirst(Map<Path, DiskContent> contents, List<Path> unreadable) {

@@ -95,7 +95,10 @@ final class Upload {
         this.spec = spec;
         this.checks = spec.checks().start();
         this.settings = environment.settings();
-        this.inlineLimitBytes = environment.metadata().size().limitInlineBytes(settings.inlineLimit().toInt());
+        this.inlineLimitBytes = environment
+                .metadata()
+                .size()
+                .limitInlineBytes(settings.inlineLimit().toInt());
         this.cluster = spec.rewrite().orElseGet(environment.cluster());
         this.context = new UploadContext(
                 environment,

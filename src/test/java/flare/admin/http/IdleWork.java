@@ -4,6 +4,7 @@ import flare.admin.BackgroundWork;
 import flare.admin.json.RepairStatus;
 import flare.admin.json.WorkerStatus;
 import flare.background.housekeeping.LifecycleReport;
+import flare.background.repair.JoinReport;
 import flare.background.repair.check.DiskReport;
 import flare.background.repair.check.ReclaimReport;
 import flare.background.repair.check.RemovalReport;
@@ -15,7 +16,9 @@ import flare.model.NodeId;
 import java.net.URI;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
@@ -40,6 +43,12 @@ final class IdleWork implements BackgroundWork {
                         Fault.UNAVAILABLE,
                         "nobody answers at " + url + zone
                                 + weight.map(String::valueOf).orElse("")));
+    }
+
+    @Override
+    public CompletionStage<JoinReport> join(Map<UUID, URI> nodes) {
+        List<String> problems = nodes.values().stream().map(URI::toString).toList();
+        return CompletableFuture.completedStage(new JoinReport(List.of(), problems));
     }
 
     @Override

@@ -19,7 +19,8 @@ class LocalProcessTest extends AdminPortFixture {
         AdminPort port = new AdminPort(
                 kit.system(),
                 LOOPBACK,
-                LocalProcess.dataOnly(() -> CompletableFuture.completedStage(List.of("data-1: its disk failed"))),
+                LocalProcess.dataOnly(
+                        () -> CompletableFuture.completedStage(List.of("data-1: its disk failed")), List.of()),
                 doctor,
                 exporter());
 
@@ -62,7 +63,7 @@ class LocalProcessTest extends AdminPortFixture {
         AdminPort port = new AdminPort(
                 kit.system(),
                 LOOPBACK,
-                LocalProcess.dataOnly(() -> CompletableFuture.completedStage(List.copyOf(reasons))),
+                LocalProcess.dataOnly(() -> CompletableFuture.completedStage(List.copyOf(reasons)), List.of()),
                 doctor,
                 exporter());
         JsonNode healthy = json(await(port.handle(HttpRequest.GET("/admin/status"))));

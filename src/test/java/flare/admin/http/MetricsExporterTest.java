@@ -90,7 +90,7 @@ class MetricsExporterTest extends AdminPortFixture {
         AdminPort port = new AdminPort(
                 kit.system(),
                 LOOPBACK,
-                LocalProcess.dataOnly(() -> CompletableFuture.completedStage(List.of())),
+                LocalProcess.dataOnly(() -> CompletableFuture.completedStage(List.of()), List.of()),
                 doctor,
                 exporter());
 

@@ -107,6 +107,6 @@ abstract class MetadataActorFixture {
                 0.05,
                 ByteSize.mebibytes(8),
                 ByteSize.mebibytes(8),
-ByteSize.mebibytes(8192));
+                ByteSize.mebibytes(8192));
     }
 }

@@ -196,7 +196,7 @@ public final class RaftCluster implements AutoCloseable {
                 0,
                 ByteSize.mebibytes(8),
                 ByteSize.mebibytes(8),
-ByteSize.mebibytes(8192));
+                ByteSize.mebibytes(8192));
     }
 
     public static SessionSettings sessions() {

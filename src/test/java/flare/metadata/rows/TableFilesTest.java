@@ -26,7 +26,14 @@ import org.rocksdb.WriteBatchWithIndex;
 class TableFilesTest {
 
     private static final List<Family> FAMILIES = List.of(
-            Family.BLOB, Family.CHUNK, Family.EXTENTS, Family.USAGE, Family.NODE, Family.USER, Family.DOCUMENT, Family.BUCKET);
+            Family.BLOB,
+            Family.CHUNK,
+            Family.EXTENTS,
+            Family.USAGE,
+            Family.NODE,
+            Family.USER,
+            Family.DOCUMENT,
+            Family.BUCKET);
     private static final int FLUSHES = TableFiles.MAX_OPEN * 3 / 2 / FAMILIES.size();
 
     @TempDir
@@ -92,7 +99,9 @@ class TableFilesTest {
     }
 
     private List<File> tables() {
-        return Stream.of(directory.toFile().listFiles((_, name) -> name.endsWith(".sst"))).sorted().toList();
+        return Stream.of(directory.toFile().listFiles((_, name) -> name.endsWith(".sst")))
+                .sorted()
+                .toList();
     }
 
     private long countOpenTables() throws IOException {

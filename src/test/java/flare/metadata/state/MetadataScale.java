@@ -5,11 +5,11 @@ import flare.metadata.Command;
 import flare.metadata.Commands;
 import flare.metadata.FeatureLevel;
 import flare.metadata.Query;
-import flare.metadata.state.ReplicatedState.Position;
 import flare.metadata.codec.Envelope;
 import flare.metadata.codec.LogTime;
 import flare.metadata.codec.Outcome;
 import flare.metadata.rows.StoreMemory;
+import flare.metadata.state.ReplicatedState.Position;
 import flare.model.BlobId;
 import flare.model.BucketId;
 import flare.model.ChunkId;
@@ -51,7 +51,8 @@ public final class MetadataScale {
     private static final StoreMemory MEMORY = new StoreMemory(64 << 20, 64 << 20);
 
     private static final BucketId BUCKET = new BucketId(1);
-    private static final List<NodeId> NODES = IntStream.rangeClosed(1, 3).mapToObj(NodeId::new).toList();
+    private static final List<NodeId> NODES =
+            IntStream.rangeClosed(1, 3).mapToObj(NodeId::new).toList();
     private static final HexFormat HEX = HexFormat.of();
     private static final byte[] NONE = {};
     private static final int ENTRY_COMMANDS = 64;
@@ -126,10 +127,19 @@ public final class MetadataScale {
         long startNanos = System.nanoTime();
         state.checkpoint(checkpoint);
         print("checkpoint for a snapshot (ms)", (System.nanoTime() - startNanos) / 1e6);
-        List<File> files = DurableFiles.files(checkpoint).stream().map(Path::toFile).toList();
+        List<File> files =
+                DurableFiles.files(checkpoint).stream().map(Path::toFile).toList();
         print("size (MiB)", files.stream().mapToLong(File::length).sum() / 1048576.0);
-        print("tables", files.stream().filter(file -> file.getName().endsWith(".sst")).count());
-        print("MANIFEST (KiB)", files.stream().filter(file -> file.getName().startsWith("MANIFEST")).mapToLong(File::length).sum() / 1024.0);
+        print(
+                "tables",
+                files.stream().filter(file -> file.getName().endsWith(".sst")).count());
+        print(
+                "MANIFEST (KiB)",
+                files.stream()
+                                .filter(file -> file.getName().startsWith("MANIFEST"))
+                                .mapToLong(File::length)
+                                .sum()
+                        / 1024.0);
         DurableFiles.deleteTree(checkpoint);
         try (Stream<Path> open = Files.list(Path.of("/proc/self/fd"))) {
             print("open files", open.count());
@@ -145,7 +155,9 @@ public final class MetadataScale {
         Duration startCpu = cpuTime();
         repeat(runs, operation);
         print(name + " per second", runs * itemsPerRun * 1e9 / (System.nanoTime() - startNanos));
-        print(name + " per CPU second", runs * itemsPerRun * 1e9 / Math.max(1, cpuTime().minus(startCpu).toNanos()));
+        print(
+                name + " per CPU second",
+                runs * itemsPerRun * 1e9 / Math.max(1, cpuTime().minus(startCpu).toNanos()));
     }
 
     private static void repeat(long runs, Operation operation) throws IOException {

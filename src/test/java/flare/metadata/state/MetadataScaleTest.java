@@ -71,7 +71,8 @@ class MetadataScaleTest {
         try (BufferedReader output = process.inputReader()) {
             output.lines().forEach(line -> {
                 if (line.startsWith(MetadataScale.RESULT)) {
-                    String[] parts = line.substring(MetadataScale.RESULT.length()).split("=", 2);
+                    String[] parts =
+                            line.substring(MetadataScale.RESULT.length()).split("=", 2);
                     results.put(parts[0], Long.valueOf(parts[1]));
                 } else {
                     System.out.println(line);
