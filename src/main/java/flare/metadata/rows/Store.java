@@ -92,13 +92,6 @@ public final class Store implements AutoCloseable {
         db = ExitGuard.call(() -> RocksDB.open(options.database, directory.toString(), descriptors, opened));
         compaction = new SpaceCompaction(this, db);
         tables = new TableFiles(this, db, options.database.maxOpenFiles());
-        try {
-            tables.requireComplete();
-        } catch (RocksDBException e) {
-            opened.forEach(ColumnFamilyHandle::close);
-            ExitGuard.close(db);
-            throw e;
-        }
         latest = new ReadOptions();
         unlogged = new WriteOptions().setDisableWAL(true);
         ColumnFamilyHandle empty = opened.get(0);
@@ -154,7 +147,7 @@ public final class Store implements AutoCloseable {
             }
             StoreOptions options = new StoreOptions(memory, compacts, TableFiles.chooseOpenLimit(directory));
             try {
-                return new Store(directory, options, existing);
+                return new Store(directory, options, existing).checkTables();
             } catch (RocksDBException e) {
                 options.close();
                 throw e;
@@ -166,6 +159,16 @@ public final class Store implements AutoCloseable {
                 TableCheck.readAll(directory);
             }
             throw failure;
+        }
+    }
+
+    private Store checkTables() throws RocksDBException {
+        try {
+            tables.requireComplete();
+            return this;
+        } catch (RocksDBException e) {
+            close();
+            throw e;
         }
     }
 
