@@ -217,7 +217,12 @@ public class ReclaimWorker implements Worker {
     private Deletion begin(NodeInfo node, long below) {
         Optional<ChunkId> after = Optional.ofNullable(cursors.get(node.id()));
         long listedNanos = nanoTime.getAsLong();
-        List<Command.FreedCopy> rows = metadata.read(new Query.ListFreed(node.id(), after, settings.batch()));
+        // A confirmed read calls the other voters, so one for each idle node would make that traffic grow with the
+        // nodes.
+        boolean hasRows =
+                !metadata.readLocal(new Query.ListFreed(node.id(), after, 1)).isEmpty();
+        List<Command.FreedCopy> rows =
+                hasRows ? metadata.read(new Query.ListFreed(node.id(), after, settings.batch())) : List.of();
         Deletion deletion = new Deletion(node, rows, after.isEmpty(), listedNanos);
         List<Command.FreedCopy> unread =
                 rows.stream().filter(row -> row.index() < below).toList();
