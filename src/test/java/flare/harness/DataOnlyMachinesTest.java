@@ -37,7 +37,8 @@ class DataOnlyMachinesTest {
     private static final int DATA_ONLY = Integer.getInteger("storm.data-only-machines", 9);
     private static final int PORTS = 20;
     private static final int DATA_PORT_OFFSET = 16;
-    private static final int MEASURED_WRITES = 100;
+    private static final int MEASURED_WRITES = 50;
+    private static final Duration WRITE_PERIOD = Duration.ofMillis(500);
     private static final int[] SIZES = {1, 70_000, 600_000};
     private static final Duration LIMIT = Duration.ofMinutes(4);
     private static final Pattern SOCKET_BYTES = Pattern.compile("bytes_(?:sent|received):(\\d+)");
@@ -147,7 +148,6 @@ class DataOnlyMachinesTest {
 
     @Test
     @Tag("full")
-    @SuppressWarnings("SystemOut") // measurement
     void manyMachinesAddNoRaftTrafficAndSurviveALossUnderLoad() throws Exception {
         List<ServerProcess> full = startFullMachines();
         ServerProcess first = full.getFirst();
@@ -159,10 +159,9 @@ class DataOnlyMachinesTest {
                 .mapToObj(number -> prepareDataOnly(number, 1).start().awaitReady())
                 .toList();
         Admin.awaitUsableNodes(first, FULL + DATA_ONLY);
+        write(first, "warm-again", 3 * DATA_ONLY);
+        awaitRepaired(first);
         long joinedBytes = measureRaftBytesPerWrite(first, "joined");
-        System.out.println("Raft bytes per write: " + aloneBytes + " alone, " + joinedBytes + " with " + DATA_ONLY
-                + " data-only machines");
-        assertThat(joinedBytes).isBetween(1L, aloneBytes * 5 / 4);
         assertThat(Admin.get(first, "/admin/raft")).hasSize(FULL);
         RunningCommand.run(first, "rebalance start");
 
@@ -194,15 +193,32 @@ class DataOnlyMachinesTest {
 
         data.get(1).kill();
         verifyAll(first);
+        assertThat(joinedBytes).isBetween(1L, aloneBytes * 5 / 4);
     }
 
-    /** Counts the bytes on all Raft connections in both directions, including heartbeats. */
+    /**
+     * Counts the bytes on all Raft connections in both directions. The writes follow a fixed schedule, because heartbeats
+     * and background work depend on the time.
+     */
+    @SuppressWarnings("SystemOut") // measurement
     private long measureRaftBytesPerWrite(ServerProcess server, String prefix) throws Exception {
+        long firstIndex = Admin.status(server).at("/raft/appliedIndex").asLong();
         long before = countRaftBytes();
-        for (int number = 0; number < MEASURED_WRITES; number++) {
+        long startNanos = System.nanoTime();
+        for (int number = 1; number <= MEASURED_WRITES; number++) {
             put(server, prefix + number, 70_000);
+            Sleep.millis(Math.max(
+                    0,
+                    WRITE_PERIOD
+                            .multipliedBy(number)
+                            .minusNanos(System.nanoTime() - startNanos)
+                            .toMillis()));
         }
-        return (countRaftBytes() - before) / MEASURED_WRITES;
+        long bytes = (countRaftBytes() - before) / MEASURED_WRITES;
+        Duration took = Duration.ofNanos(System.nanoTime() - startNanos);
+        long entries = Admin.status(server).at("/raft/appliedIndex").asLong() - firstIndex;
+        System.out.println(prefix + ": " + bytes + " Raft bytes per write, " + entries + " log entries in " + took);
+        return bytes;
     }
 
     private long countRaftBytes() throws Exception {
@@ -235,7 +251,7 @@ class DataOnlyMachinesTest {
         ServerProcess machine = new ServerProcess(name, directory)
                 .at("127.0.0." + number, ports)
                 .jvm("-Djdk.net.hosts.file=" + root.resolve("hosts"))
-                .set("flare.repair.interval", "500ms")
+                .set("flare.repair.interval", "1s")
                 .environment("FLARE_REQUIRE_MOUNTS", "false")
                 .environment("FLARE_PEERS", "node{1...3}.test")
                 .environment("FLARE_ADVERTISE", name)

@@ -55,6 +55,8 @@ public final class MetadataScale {
             IntStream.rangeClosed(1, 3).mapToObj(NodeId::new).toList();
     private static final HexFormat HEX = HexFormat.of();
     private static final byte[] NONE = {};
+    private static final int READ_ROUNDS = 5;
+    private static final int WRITE_ROUNDS = 2;
     private static final int ENTRY_COMMANDS = 64;
     private static final int OBJECT_BYTES = 16 * 1024;
     private static final long REPORT_OBJECTS = 1 << 20;
@@ -117,11 +119,11 @@ public final class MetadataScale {
         }
     }
 
-    /** @param operations the number of lookups and of writes. The written objects stay in the state. */
+    /** @param operations the number of lookups and of writes per round. The written objects stay in the state. */
     private void measure(Path directory, long operations) throws IOException {
-        time("lookups", operations, 1, this::lookUp);
-        time("listings of 1,000 keys", operations / 200, 1, this::list);
-        time("writes", operations / ENTRY_COMMANDS, ENTRY_COMMANDS, () -> put(ENTRY_COMMANDS));
+        time("lookups", READ_ROUNDS, operations, 1, this::lookUp);
+        time("listings of 1,000 keys", READ_ROUNDS, operations / 200, 1, this::list);
+        time("writes", WRITE_ROUNDS, operations / ENTRY_COMMANDS, ENTRY_COMMANDS, () -> put(ENTRY_COMMANDS));
         Path checkpoint = directory.resolve("checkpoint");
         DurableFiles.deleteTree(checkpoint);
         long startNanos = System.nanoTime();
@@ -148,22 +150,21 @@ public final class MetadataScale {
         print("peak memory of the process (MiB)", Long.parseLong(peak) / 1024.0);
     }
 
-    /** Runs the operation twice as often as it is timed, to warm up. The CPU time includes RocksDB's own threads. */
-    private void time(String name, long runs, int itemsPerRun, Operation operation) throws IOException {
-        repeat(runs, operation);
-        long startNanos = System.nanoTime();
-        Duration startCpu = cpuTime();
-        repeat(runs, operation);
-        print(name + " per second", runs * itemsPerRun * 1e9 / (System.nanoTime() - startNanos));
-        print(
-                name + " per CPU second",
-                runs * itemsPerRun * 1e9 / Math.max(1, cpuTime().minus(startCpu).toNanos()));
-    }
-
-    private static void repeat(long runs, Operation operation) throws IOException {
-        for (long run = 0; run < runs; run++) {
-            operation.run();
+    /** Reports the best round, because the first ones warm up. The CPU time includes RocksDB's own threads. */
+    private void time(String name, int rounds, long runs, int itemsPerRun, Operation operation) throws IOException {
+        long nanos = Long.MAX_VALUE;
+        long cpuNanos = Long.MAX_VALUE;
+        for (int round = 0; round < rounds; round++) {
+            long startNanos = System.nanoTime();
+            Duration startCpu = cpuTime();
+            for (long run = 0; run < runs; run++) {
+                operation.run();
+            }
+            nanos = Math.min(nanos, System.nanoTime() - startNanos);
+            cpuNanos = Math.min(cpuNanos, cpuTime().minus(startCpu).toNanos());
         }
+        print(name + " per second", runs * itemsPerRun * 1e9 / nanos);
+        print(name + " per CPU second", runs * itemsPerRun * 1e9 / Math.max(1, cpuNanos));
     }
 
     private static Duration cpuTime() {

@@ -59,6 +59,7 @@ class MetadataScaleTest {
                         "-Xmx256m",
                         "-XX:+UseSerialGC",
                         "--enable-native-access=ALL-UNNAMED",
+                        "--sun-misc-unsafe-memory-access=allow",
                         "-cp",
                         System.getProperty("java.class.path"),
                         MetadataScale.class.getName(),
