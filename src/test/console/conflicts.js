@@ -67,6 +67,7 @@ visit('shows a conflict in every other settings panel', async (page) => {
   await Promise.all(Object.entries(theirs).map(([name, body]) => server.s3('PUT', `${bucket}?${name}`, body)));
   await server.s3('PUT', `${bucket}?acl`, undefined, { 'x-amz-acl': 'authenticated-read' });
   await admin('POST', `buckets/quota?bucket=${bucket}&max-objects=7`);
+  await admin('PUT', `buckets/prefixes?bucket=${bucket}`, { prefixes: [{ prefix: 'theirs/' }] });
   const stored = () => Promise.all([admin('GET', `buckets/settings?bucket=${bucket}`), server.s3('GET', `${bucket}?acl`)]);
   const before = await stored();
 
@@ -75,6 +76,7 @@ visit('shows a conflict in every other settings panel', async (page) => {
     'Object lock': (panel) => press(panel, 'Enable object lock'),
     Encryption: (panel) => panel.getByRole('radio').first().check(),
     Quota: (panel) => panel.getByLabel('Size').fill('1'),
+    Prefixes: (panel) => press(panel, 'Add prefix').then(() => panel.getByRole('textbox').fill('ours/')),
     Permissions: (panel) => panel.getByRole('radio', { name: /anyone can read objects/ }).check(),
     'Block public access': (panel) => panel.getByRole('checkbox').first().check(),
     'Change feed': (panel) => panel.getByRole('textbox').fill('1d'),

@@ -163,6 +163,31 @@ visit('sets a bucket quota', async (page) => {
   assert.equal(await panel.getByLabel('Size').inputValue(), '1');
 });
 
+visit('declares a prefix with a quota, and shows the usage of its folders', async (page) => {
+  const bucket = await newBucket();
+  const put = (/** @type {string} */ key, /** @type {number} */ bytes) =>
+    fetch(`${server.objects}/${bucket}/${key}`, { method: 'PUT', body: 'x'.repeat(bytes) }).then((response) => response.status);
+  assert.equal(await put('teams/red/a', 2 ** 19), 200);
+  await openLoaded(page, `bucket/${bucket}`);
+  const panel = page.getByRole('region', { name: 'Prefixes' });
+  const save = panel.getByRole('button', { name: 'Save' });
+  await panel.getByRole('button', { name: 'Add prefix' }).click();
+  await panel.getByRole('textbox').fill('teams/*');
+  await panel.getByLabel('Size', { exact: true }).fill('1');
+  await panel.getByLabel('Unit').selectOption('MiB');
+  await save.click();
+  await panel.getByRole('alert').getByText('must end with a slash').waitFor();
+  await panel.getByRole('textbox').fill('teams/*/');
+  await save.click();
+  await panel.getByRole('row', { name: /teams\/red\/ 1 512.* KiB of 1.0 MiB/ }).waitFor();
+  await assertFitsAndIsAccessible(page, 'prefixes');
+  assert.equal(await put('teams/red/b', 2 ** 20), 403);
+  await panel.getByRole('button', { name: 'Remove prefix 1' }).click();
+  await save.click();
+  await save.waitFor({ state: 'detached' });
+  assert.equal(await put('teams/red/b', 2 ** 20), 200);
+});
+
 visit('edits lifecycle rules, and shows and preserves rules that it cannot edit', async (page) => {
   const bucket = await newBucket();
   const tagged =

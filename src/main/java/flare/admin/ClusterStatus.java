@@ -20,6 +20,7 @@ import flare.metadata.Query;
 import flare.metadata.RaftStatus;
 import flare.metadata.RebuildProgress;
 import flare.model.FlareException;
+import flare.model.PrefixUsage;
 import flare.telemetry.BuildInfo;
 import java.net.URI;
 import java.time.Clock;
@@ -287,6 +288,11 @@ public final class ClusterStatus implements ProcessStatus {
     @Override
     public CompletionStage<Query.BucketSpacePage> bucketSpace(int limit) {
         return reader.read(new Query.ListBucketSpace("", limit));
+    }
+
+    @Override
+    public CompletionStage<List<PrefixUsage>> prefixUsage(Query.ListPrefixUsage query) {
+        return reader.read(query);
     }
 
     private static Status.Raft raft(RaftStatus status, List<Query.SessionInfo> live) {

@@ -4,6 +4,7 @@ import flare.admin.json.Status;
 import flare.metadata.Query;
 import flare.model.Fault;
 import flare.model.FlareException;
+import flare.model.PrefixUsage;
 import flare.telemetry.BuildInfo;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -81,6 +82,11 @@ public final class LocalProcess implements ProcessStatus {
 
     @Override
     public CompletionStage<Query.BucketSpacePage> bucketSpace(int limit) {
+        return CompletableFuture.failedStage(noMetadata());
+    }
+
+    @Override
+    public CompletionStage<List<PrefixUsage>> prefixUsage(Query.ListPrefixUsage query) {
         return CompletableFuture.failedStage(noMetadata());
     }
 }

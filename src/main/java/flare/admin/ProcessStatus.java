@@ -2,6 +2,7 @@ package flare.admin;
 
 import flare.admin.json.Status;
 import flare.metadata.Query;
+import flare.model.PrefixUsage;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 
@@ -18,4 +19,7 @@ public interface ProcessStatus {
 
     /** Returns the space used by the first {@code limit} buckets. Fails if the metadata is unavailable. */
     CompletionStage<Query.BucketSpacePage> bucketSpace(int limit);
+
+    /** Returns the usage of the declared prefixes. Fails if the metadata is unavailable. */
+    CompletionStage<List<PrefixUsage>> prefixUsage(Query.ListPrefixUsage query);
 }

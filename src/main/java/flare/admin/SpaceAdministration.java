@@ -2,18 +2,23 @@ package flare.admin;
 
 import flare.admin.json.BucketQuota;
 import flare.admin.json.NodeStatus;
+import flare.admin.json.PrefixSpace;
 import flare.admin.json.SpaceStatus;
 import flare.metadata.ClusterState;
 import flare.metadata.Command;
 import flare.metadata.Command.FreedCopy;
 import flare.metadata.CommitLimit;
+import flare.metadata.FeatureLevel;
 import flare.metadata.Query;
 import flare.metadata.WorkerCursor;
+import flare.model.BucketId;
 import flare.model.BucketName;
 import flare.model.ByteSize;
 import flare.model.Fault;
 import flare.model.FlareException;
 import flare.model.NodeId;
+import flare.model.PrefixRule;
+import flare.model.PrefixUsage;
 import flare.model.Quota;
 import flare.model.layout.Coding;
 import flare.model.setting.SettingCondition;
@@ -29,13 +34,16 @@ import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Sets bucket quotas, and reports space usage together with the reasons why space has not been reclaimed yet. */
+/** Sets bucket quotas and prefixes, and reports space usage together with the reasons why space has not been reclaimed yet. */
 public final class SpaceAdministration {
 
     /** The number of freed copies to sample on each node when diagnosing why their deletion is delayed. */
     private static final int FREED_SAMPLE_SIZE = 1_000;
 
     private static final int BUCKET_PAGE_SIZE = 1_000;
+
+    /** The number of folders of declared prefixes in the report on all buckets. */
+    private static final int REPORTED_FOLDERS = 100;
 
     private final MetadataReader metadata;
     private final ClusterNodes dataNodes;
@@ -51,8 +59,7 @@ public final class SpaceAdministration {
     }
 
     public CompletionStage<BucketQuota> setQuota(BucketName bucket, Quota quota, Optional<SettingCondition> condition) {
-        return metadata.read(new Query.FindBucket(bucket))
-                .thenApply(id -> id.orElseThrow(() -> noSuchBucket(bucket)))
+        return find(bucket)
                 .thenCompose(id -> CommitLimit.submitAdmin(
                         metadata.metadata(), Command.Conditional.of(condition, new Command.SetQuota(id, quota))))
                 .thenApply(done -> BucketQuota.of(bucket.value(), quota));
@@ -72,6 +79,35 @@ public final class SpaceAdministration {
                         .filter(found -> found.name().equals(bucket.value()))
                         .findAny()
                         .orElseThrow(() -> noSuchBucket(bucket)));
+    }
+
+    /** Replaces a bucket's declared prefixes, or fails with NO_SUCH_BUCKET. */
+    public CompletionStage<PrefixSpace.All> setPrefixes(
+            BucketName bucket, List<PrefixRule> rules, Optional<SettingCondition> condition) {
+        return find(bucket)
+                .thenCompose(id -> CommitLimit.submitAdmin(
+                        metadata.metadata(), Command.Conditional.of(condition, new Command.SetPrefixes(id, rules))))
+                .thenCompose(done -> prefixes(bucket, REPORTED_FOLDERS));
+    }
+
+    /** Returns the usage of a bucket's declared prefixes, or fails with NO_SUCH_BUCKET. */
+    public CompletionStage<PrefixSpace.All> prefixes(BucketName bucket, int folders) {
+        return find(bucket)
+                .thenCompose(id -> prefixes(List.of(bucket), folders))
+                .thenApply(PrefixSpace.All::new);
+    }
+
+    private CompletableFuture<List<PrefixSpace>> prefixes(List<BucketName> buckets, int folders) {
+        // Below the level there are none, and the query may reach a peer that does not know it.
+        return metadata.read(new Query.GetCluster())
+                .thenCompose(cluster -> cluster.map(ClusterState::featureLevel).orElse(0) < FeatureLevel.PREFIXES
+                        ? CompletableFuture.completedFuture(List.<PrefixUsage>of())
+                        : metadata.read(new Query.ListPrefixUsage(buckets, folders)))
+                .thenApply(all -> all.stream().map(PrefixSpace::of).toList());
+    }
+
+    private CompletionStage<BucketId> find(BucketName bucket) {
+        return metadata.read(new Query.FindBucket(bucket)).thenApply(id -> id.orElseThrow(() -> noSuchBucket(bucket)));
     }
 
     private static FlareException noSuchBucket(BucketName bucket) {
@@ -124,7 +160,9 @@ public final class SpaceAdministration {
                 restored.thenCompose(kept -> space.thenCompose(all -> pendingReasons(all, kept, nodes)));
         CompletableFuture<HistoryUsage> history = HistoryUsage.read(metadata);
         CompletableFuture<Long> log = metadata.metadata().peers().logBytes().toCompletableFuture();
-        return CompletableFuture.allOf(buckets, cluster, nodes, waiting, history, log)
+        CompletableFuture<List<PrefixSpace>> prefixes =
+                buckets.thenCompose(page -> prefixes(page.names(), REPORTED_FOLDERS));
+        return CompletableFuture.allOf(prefixes, cluster, nodes, waiting, history, log)
                 .thenApply(done -> new SpaceStatus(
                         SpaceSums.of(space.join(), nodes.join(), cluster.join(), dataNodes.writeQuorum()),
                         log.join(),
@@ -133,6 +171,7 @@ public final class SpaceAdministration {
                         buckets.join().buckets().stream()
                                 .map(SpaceAdministration::bucket)
                                 .toList(),
+                        prefixes.join(),
                         buckets.join().next().orElse(null),
                         Stream.concat(history.join().pendingReasons().stream(), waiting.join().stream())
                                 .toList()));

@@ -31,6 +31,7 @@ import picocli.CommandLine.Parameters;
             "  flare bucket set photos policy photos.json",
             "  flare bucket quota photos --max-bytes 50GiB",
             "  flare bucket quota photos --max-bytes 50GiB --max-objects 100000",
+            "  flare bucket quota data --prefix 'teams/*/' --max-bytes 1TiB",
             "  flare bucket quota photos --none                  Remove the quota"
         })
 final class BucketCommand extends CommandGroup {
@@ -87,6 +88,12 @@ final class BucketCommand extends CommandGroup {
                             description = "Maximum number of objects, including noncurrent versions, or none.")
                     @Nullable
                     String maxObjects,
+            @Option(
+                            names = "--prefix",
+                            paramLabel = "PREFIX",
+                            description = "Limit a folder such as logs/, or each folder that matches teams/*/.")
+                    @Nullable
+                    String prefix,
             @Option(names = "--none", description = "Remove the quota.") boolean none) {
         if (none == (maxBytes != null || maxObjects != null)) {
             throw new ParameterException(
@@ -94,9 +101,13 @@ final class BucketCommand extends CommandGroup {
         }
         Object bytes =
                 maxBytes == null || maxBytes.equals("none") ? maxBytes : MaxBytes.parse(maxBytes, spec.commandLine());
-        if (maxObjects != null && !maxObjects.matches("[0-9]+|none")) {
+        if (maxObjects != null && !maxObjects.matches("[0-9]{1,18}|none")) {
             throw new ParameterException(
                     spec.commandLine(), "Invalid --max-objects " + maxObjects + ": expected a whole number or none");
+        }
+        if (prefix != null) {
+            new PrefixCalls(server, bucket).setQuota(prefix, none ? "none" : bytes, none ? "none" : maxObjects);
+            return;
         }
         AdminPath path = new AdminPath("/admin/buckets/quota").with("bucket", bucket);
         server.post(

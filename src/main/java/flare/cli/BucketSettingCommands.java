@@ -6,6 +6,7 @@ import flare.admin.json.BucketSettings;
 import flare.cli.common.AdminConnection;
 import flare.cli.common.CommandFailedException;
 import flare.cli.common.Text;
+import flare.model.PrefixRule;
 import flare.util.io.IoReason;
 import flare.util.io.TextFile;
 import java.io.IOException;
@@ -20,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -62,6 +64,10 @@ final class BucketSettingCommands {
             String path = PATH + Text.encoded(bucket);
             if (setting == null) {
                 server.get(path, BucketSettings.class, BucketSettingCommands::print);
+                return;
+            }
+            if (setting.equals(PrefixCalls.SETTING)) {
+                new PrefixCalls(server, bucket).show(PrefixRule.MAX_PER_BUCKET);
                 return;
             }
             String name = find(spec, setting).cliName();
@@ -109,6 +115,10 @@ final class BucketSettingCommands {
 
         @Override
         public void run() {
+            if (setting.equals(PrefixCalls.SETTING)) {
+                new PrefixCalls(server, bucket).set(value, weaken);
+                return;
+            }
             BucketSetting changed = find(spec, setting);
             String path = PATH + Text.encoded(bucket) + "&setting=" + changed.cliName();
             Optional<String> document = newDocument(changed);
@@ -162,8 +172,12 @@ final class BucketSettingCommands {
     }
 
     private static String[] values() {
-        return Arrays.stream(BucketSetting.values())
-                .map(each -> String.format("  %-20s %s", each.cliName(), each.allowed()))
+        String line = "  %-20s %s";
+        return Stream.concat(
+                        Arrays.stream(BucketSetting.values())
+                                .map(each -> line.formatted(each.cliName(), each.allowed())),
+                        Stream.of(line.formatted(
+                                PrefixCalls.SETTING, "folders to count, such as 'logs/,teams/*/', or none")))
                 .toArray(String[]::new);
     }
 
@@ -189,7 +203,7 @@ final class BucketSettingCommands {
                                 + Arrays.stream(BucketSetting.values())
                                         .map(BucketSetting::cliName)
                                         .collect(Collectors.joining(", "))
-                                + ". To set a quota, use 'flare bucket quota'."));
+                                + ", " + PrefixCalls.SETTING + ". To set a quota, use 'flare bucket quota'."));
     }
 
     private static byte[] read(CommandSpec spec, BucketSetting setting, String file) {

@@ -7,6 +7,7 @@ import flare.cli.common.AdminConnection;
 import flare.cli.common.Text;
 import java.io.PrintWriter;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -14,7 +15,7 @@ import picocli.CommandLine.Option;
 @Command(
         name = "space",
         description = {
-            "Show disk usage by bucket and node, and the available space.",
+            "Show disk usage by bucket, declared prefix and node, and the available space.",
             "Also explains why the space of deleted objects has not been freed yet. Bucket sizes include "
                     + "all versions and the parts of incomplete uploads, even if they share data."
         },
@@ -22,6 +23,7 @@ import picocli.CommandLine.Option;
         footer = {
             "  flare space",
             "  flare space --after photos            Show buckets after this name",
+            "  flare space --bucket data             Show the prefixes of one bucket",
             "  flare space --json --limit 10000      Print JSON; 'next' names the next page"
         })
 final class SpaceCommand implements Runnable {
@@ -40,11 +42,19 @@ final class SpaceCommand implements Runnable {
             names = "--limit",
             paramLabel = "N",
             defaultValue = "1000",
-            description = "Maximum number of buckets to list, 1 to 10000 (default: ${DEFAULT-VALUE}).")
+            description =
+                    "Maximum number of buckets to list, 1 to 10000, or of folders with --bucket (default: ${DEFAULT-VALUE}).")
     private int limit;
+
+    @Option(names = "--bucket", paramLabel = "BUCKET", description = "Show only the declared prefixes of this bucket.")
+    private @Nullable String bucket;
 
     @Override
     public void run() {
+        if (bucket != null) {
+            new PrefixCalls(server, bucket).show(limit);
+            return;
+        }
         server.get(
                 "/admin/space?limit=" + limit + "&after=" + Text.encoded(after),
                 SpaceStatus.class,
@@ -95,6 +105,10 @@ final class SpaceCommand implements Runnable {
                         counted ? Text.bytes(bucket.uploadBytes()) : "?"));
         if (space.next() != null) {
             out.println("More buckets follow. Continue with --after " + space.next());
+        }
+        if (!space.prefixes().isEmpty()) {
+            out.println();
+            PrefixCalls.table(space.prefixes(), out);
         }
         if (!space.waiting().isEmpty()) {
             out.println();

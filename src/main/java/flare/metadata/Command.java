@@ -19,6 +19,7 @@ import flare.model.ObjectExtras;
 import flare.model.ObjectInfo;
 import flare.model.ObjectKey;
 import flare.model.PartInfo;
+import flare.model.PrefixRule;
 import flare.model.Quota;
 import flare.model.UploadId;
 import flare.model.UploadRef;
@@ -194,6 +195,24 @@ public sealed interface Command<R> {
      * Sets the quota for future writes. Fails with UNAVAILABLE until {@link CountSpace} has counted all existing data.
      */
     record SetQuota(BucketId bucket, Quota quota) implements Command<Done> {}
+
+    /**
+     * Replaces the bucket's declared prefixes. A pattern that stays keeps its counters. The command counts up to {@code
+     * limit} existing rows, and {@link CountSpace} counts the rest.
+     */
+    record SetPrefixes(BucketId bucket, List<PrefixRule> rules, int limit) implements Command<Done> {
+
+        /** The number of rows to count in one command. */
+        public static final int PAGE_ROWS = 2_000;
+
+        public SetPrefixes {
+            rules = PrefixRule.checked(rules);
+        }
+
+        public SetPrefixes(BucketId bucket, List<PrefixRule> rules) {
+            this(bucket, rules, PAGE_ROWS);
+        }
+    }
 
     /**
      * Replaces or removes a bucket's lifecycle rules. While a bucket has rules, new versions are added to the age
@@ -773,7 +792,8 @@ public sealed interface Command<R> {
 
     /**
      * Adds the sizes of the next batch of rows to the byte totals. This covers rows that were written before space
-     * accounting was introduced. Concurrent writes are counted as they happen. Returns true if rows remain.
+     * accounting was introduced, and then those of newly declared prefixes. Concurrent writes are counted as they
+     * happen. Returns true if rows remain.
      */
     record CountSpace(int limit, long term) implements Command<Boolean> {}
 

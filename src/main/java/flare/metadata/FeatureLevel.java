@@ -110,6 +110,9 @@ public final class FeatureLevel {
     /** The level that {@link Command.DiscardVersion} and {@link Command.DiscardPart} require. */
     public static final int DISCARDS = 13;
 
+    /** The level that {@link Command.SetPrefixes} requires. */
+    public static final int PREFIXES = 13;
+
     /** The level that users from an LDAP directory, linked groups and the {@code ldap:} condition keys require. */
     public static final int LDAP = 13;
 

@@ -14,6 +14,7 @@ import flare.model.ObjectInfo;
 import flare.model.ObjectKey;
 import flare.model.ObjectPart;
 import flare.model.PartInfo;
+import flare.model.PrefixUsage;
 import flare.model.Quota;
 import flare.model.TimeGaps;
 import flare.model.UploadId;
@@ -100,6 +101,16 @@ public sealed interface Query<R> {
 
     /** Lists the space used by each bucket, in name order. */
     record ListBucketSpace(String after, int limit) implements Query<BucketSpacePage> {}
+
+    /**
+     * Returns the declared prefixes of those buckets that exist.
+     *
+     * @param folders the number of folders to list, which is divided among the patterns that have an asterisk
+     */
+    record ListPrefixUsage(List<BucketName> buckets, int folders) implements Query<List<PrefixUsage>> {}
+
+    /** Returns true if {@link Command.CountSpace} has existing objects to count for a declared prefix. */
+    record HasUncountedPrefixes() implements Query<Boolean> {}
 
     // ---- buckets and objects ----------------------------------------------------------------------------------------
 
@@ -629,7 +640,12 @@ public sealed interface Query<R> {
     record FreedSpace(NodeId node, long copies, long bytes) {}
 
     /** A page of bucket totals. {@code counted} has the same meaning as in {@link Space}. */
-    record BucketSpacePage(boolean counted, List<BucketSpace> buckets, Optional<String> next) {}
+    record BucketSpacePage(boolean counted, List<BucketSpace> buckets, Optional<String> next) {
+
+        public List<BucketName> names() {
+            return buckets.stream().map(BucketSpace::name).toList();
+        }
+    }
 
     /**
      * The space used by a bucket. {@code olderVersions} includes delete markers, and {@code uploads} counts open

@@ -10,6 +10,7 @@ import { NOTIFICATIONS } from './notifications.js';
 import { Ownership } from './ownership.js';
 import { PermissionsPanel } from './permissions.js';
 import { Policy } from './policy.js';
+import { PrefixesPanel } from './prefixes.js';
 import { PublicAccess } from './public-access.js';
 import { QuotaPanel } from './quota.js';
 import { REPLICATION } from './replication.js';
@@ -24,6 +25,7 @@ export const createPanels = () =>
     has('lock') && new LockPanel(),
     has('encryption') && new Encryption(),
     me().administrator && !me().viewOnly && new QuotaPanel(),
+    me().administrator && !me().viewOnly && new PrefixesPanel(),
     has('policies') && new PermissionsPanel(),
     has('public-access') && new PublicAccess(),
     has('notifications') && new RulesPanel(NOTIFICATIONS),

@@ -36,6 +36,7 @@ final class ViewCalls {
                     "encryption/keys",
                     "uploads",
                     "buckets/settings",
+                    "buckets/prefixes",
                     "objects/locate",
                     "users",
                     "users/*",

@@ -40,7 +40,12 @@ final class BucketList {
         Optional<Boolean> publicRead = parts.length == 1 ? Optional.empty() : Optional.of(isPublic(parts[0], parts[1]));
         try {
             return new Declaration.Bucket(
-                    new BucketName(parts[0]), Map.of(), publicRead, Optional.empty(), Optional.empty());
+                    new BucketName(parts[0]),
+                    Map.of(),
+                    publicRead,
+                    Optional.empty(),
+                    Optional.empty(),
+                    Optional.empty());
         } catch (FlareException e) {
             throw mistake(String.valueOf(e.getMessage()));
         }
@@ -61,7 +66,8 @@ final class BucketList {
         if (listed.publicRead().isPresent() && !listed.publicRead().equals(publicRead)) {
             throw mistake("Bucket " + first.name() + " is declared as both public and private. Remove one of the two");
         }
-        return new Declaration.Bucket(first.name(), first.settings(), publicRead, first.quota(), first.history());
+        return new Declaration.Bucket(
+                first.name(), first.settings(), publicRead, first.quota(), first.history(), first.prefixes());
     }
 
     private static InvalidSettingException mistake(String problem) {

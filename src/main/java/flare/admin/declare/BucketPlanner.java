@@ -8,7 +8,7 @@ import flare.metadata.FeatureLevel;
 import flare.model.BucketInfo;
 import flare.model.BucketInfo.DocumentKind;
 import flare.model.BucketName;
-import flare.model.ByteSize;
+import flare.model.PrefixRule;
 import flare.model.Quota;
 import flare.model.change.Subscription;
 import flare.model.encryption.BucketEncryption;
@@ -26,8 +26,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.StringJoiner;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** Computes the changes to one declared bucket. */
 final class BucketPlanner {
@@ -102,6 +100,10 @@ final class BucketPlanner {
             remove(BucketSetting.PUBLIC_ACCESS_BLOCK);
         }
         EVENT_SETTINGS.forEach(setting -> wanted.document(setting).ifPresent(text -> set(setting, text)));
+        List<PrefixRule> prefixes = existing.map(Snapshot.Bucket::prefixes).orElse(List.of());
+        wanted.prefixes()
+                .flatMap(declared -> declared.plan(name, prefixes, snapshot.featureLevel()))
+                .ifPresent(changes::add);
         history.filter(change -> change.conflict().isPresent()).ifPresent(changes::add);
         return changes;
     }
@@ -260,12 +262,7 @@ final class BucketPlanner {
         if (quota.equals(stored)) {
             return;
         }
-        String limits = Stream.of(
-                        quota.maxBytes().map(bytes -> new ByteSize(bytes).format()),
-                        quota.maxObjects().map(objects -> objects + " objects"))
-                .flatMap(Optional::stream)
-                .collect(Collectors.joining(" and "));
-        add("set quota to " + (quota.isNone() ? "none" : limits), cluster -> cluster.setQuota(name, quota));
+        add("set quota to " + DeclaredQuota.describe(quota), cluster -> cluster.setQuota(name, quota));
     }
 
     private void planPolicy() {

@@ -7,6 +7,7 @@ import flare.auth.policy.Policy;
 import flare.config.document.HoconNode;
 import flare.model.BucketName;
 import flare.model.ByteSize;
+import flare.model.PrefixRule;
 import flare.model.Quota;
 import flare.s3.LocalClient;
 import java.time.Duration;
@@ -15,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /** Reads the buckets of a declaration. Their settings have the values of {@code flare bucket set}. */
@@ -23,11 +25,12 @@ record BucketReader(Values values) {
     private static final String PUBLIC = "public";
     private static final String QUOTA = "quota";
     private static final String HISTORY = "history";
+    private static final String PREFIXES = "prefixes";
     private static final String KEEP = "keep";
     private static final String MAX_BYTES = "max-bytes";
     private static final String MAX_OBJECTS = "max-objects";
     private static final List<String> KEYS = Stream.concat(
-                    Stream.of(PUBLIC, QUOTA, HISTORY),
+                    Stream.of(PUBLIC, QUOTA, HISTORY, PREFIXES),
                     Stream.of(BucketSetting.values()).map(BucketSetting::cliName))
             .sorted()
             .toList();
@@ -59,7 +62,8 @@ record BucketReader(Values values) {
                 settings,
                 Optional.ofNullable(fields.get(PUBLIC)).map(HoconNode::isTrue),
                 Optional.ofNullable(fields.get(QUOTA)).map(BucketReader::quota),
-                Optional.ofNullable(fields.get(HISTORY)).map(BucketReader::history));
+                Optional.ofNullable(fields.get(HISTORY)).map(BucketReader::history),
+                Optional.ofNullable(fields.get(PREFIXES)).map(BucketReader::prefixes));
         rejectContradictoryAccess(bucket, fields);
         return bucket;
     }
@@ -157,6 +161,26 @@ record BucketReader(Values values) {
         Optional<Long> maxObjects = objects.filter(limit -> !isNone(limit)).map(BucketReader::count);
         return new DeclaredQuota(
                 Values.checked(node, () -> new Quota(maxBytes, maxObjects)), bytes.isEmpty(), objects.isEmpty());
+    }
+
+    private static DeclaredPrefixes prefixes(HoconNode node) {
+        DeclaredQuota kept = new DeclaredQuota(Quota.NONE, true, true);
+        Map<String, DeclaredQuota> quotas = new TreeMap<>();
+        if (node.isBlock()) {
+            node.entries()
+                    .forEach((pattern, value) -> quotas.put(
+                            pattern,
+                            Optional.ofNullable(value.fields(List.of(QUOTA)).get(QUOTA))
+                                    .map(BucketReader::quota)
+                                    .orElse(kept)));
+        } else if (node.isList()) {
+            node.elements().forEach(pattern -> quotas.put(pattern.text(), kept));
+        } else {
+            PrefixRule.parsePatterns(word(node)).forEach(pattern -> quotas.put(pattern, kept));
+        }
+        DeclaredPrefixes prefixes = new DeclaredPrefixes(quotas);
+        Values.checked(node, () -> prefixes.applyTo(List.of()));
+        return prefixes;
     }
 
     private static boolean isNone(HoconNode node) {

@@ -22,6 +22,8 @@ import flare.model.BucketName;
 import flare.model.CanonicalId;
 import flare.model.Fault;
 import flare.model.FlareException;
+import flare.model.PrefixRule;
+import flare.model.PrefixUsage;
 import flare.model.Quota;
 import flare.model.change.Purpose;
 import flare.model.change.Subscription;
@@ -198,7 +200,10 @@ public final class Cluster {
                                     readDocuments(bucket),
                                     quotas.getOrDefault(name, Quota.NONE),
                                     readSubscriptions(bucket, info.id()),
-                                    bucket.history().flatMap(named -> readHistory(info.id())))));
+                                    bucket.history().flatMap(named -> readHistory(info.id())),
+                                    bucket.prefixes()
+                                            .map(named -> readPrefixes(name))
+                                            .orElse(List.of()))));
         }
         return buckets;
     }
@@ -209,6 +214,12 @@ public final class Cluster {
         }
         return await(metadata.read(new ChangeQuery.GetSubscriptions(id))).stream()
                 .filter(saved -> saved.id().purpose() == Purpose.NOTIFICATION)
+                .toList();
+    }
+
+    private List<PrefixRule> readPrefixes(BucketName bucket) {
+        return await(metadata.read(new Query.ListPrefixUsage(List.of(bucket), 0))).stream()
+                .map(PrefixUsage::rule)
                 .toList();
     }
 
@@ -260,6 +271,10 @@ public final class Cluster {
 
     void setQuota(BucketName bucket, Quota quota) {
         await(CommitLimit.submitAdmin(metadata, new Command.SetQuota(idOfBucket(bucket), quota)));
+    }
+
+    void setPrefixes(BucketName bucket, List<PrefixRule> rules) {
+        await(CommitLimit.submitAdmin(metadata, new Command.SetPrefixes(idOfBucket(bucket), rules)));
     }
 
     void extendHistory(BucketName bucket, DeclaredHistory history) {

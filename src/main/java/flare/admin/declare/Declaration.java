@@ -87,7 +87,8 @@ record Declaration(
             Map<BucketSetting, Optional<String>> settings,
             Optional<Boolean> publicRead,
             Optional<DeclaredQuota> quota,
-            Optional<DeclaredHistory> history) {
+            Optional<DeclaredHistory> history,
+            Optional<DeclaredPrefixes> prefixes) {
 
         /** Returns the setting's document, or empty if the declaration removes the setting or does not name it. */
         Optional<String> document(BucketSetting setting) {

@@ -88,7 +88,7 @@ final class ManualWithdrawals {
         Optional<Boolean> publicRead = bucket.publicRead()
                 .filter(isPublic ->
                         !isPublic || !isWithheld(Grant.of(Grant.Kind.PUBLIC, name), "Public access to bucket " + name));
-        return new Declaration.Bucket(name, settings, publicRead, bucket.quota(), bucket.history());
+        return new Declaration.Bucket(name, settings, publicRead, bucket.quota(), bucket.history(), bucket.prefixes());
     }
 
     private Declaration.Group reduce(Declaration.Group group) {

@@ -4,6 +4,7 @@ import flare.metadata.Query;
 import flare.model.BucketInfo;
 import flare.model.BucketInfo.Document;
 import flare.model.BucketName;
+import flare.model.PrefixRule;
 import flare.model.Quota;
 import flare.model.change.Subscription;
 import flare.model.history.BucketHistory;
@@ -46,6 +47,7 @@ record Snapshot(
      * @param documents the S3 documents of the declared settings that the bucket has, and of its replication if versioning is declared
      * @param quota valid only if the declaration names a quota
      * @param history valid only if the declaration names it
+     * @param prefixes valid only if the declaration names them
      * @param subscriptions the notification subscriptions; valid only if the declaration names notifications
      */
     record Bucket(
@@ -53,5 +55,6 @@ record Snapshot(
             Map<BucketSetting, String> documents,
             Quota quota,
             List<Subscription> subscriptions,
-            Optional<BucketHistory> history) {}
+            Optional<BucketHistory> history,
+            List<PrefixRule> prefixes) {}
 }

@@ -71,8 +71,8 @@ final class Withdrawals {
         Map<GroupName, Declaration.Group> allGroups = index(whole.groups(), Declaration.Group::name);
         Map<UserName, Declaration.User> allUsers = index(whole.users(), Declaration.User::name);
         grants.buckets().keySet().forEach(name -> {
-            Declaration.Bucket bare =
-                    new Declaration.Bucket(name, Map.of(), Optional.empty(), Optional.empty(), Optional.empty());
+            Declaration.Bucket bare = new Declaration.Bucket(
+                    name, Map.of(), Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty());
             if (!allBuckets.getOrDefault(name, bare).settings().containsKey(BucketSetting.POLICY)) {
                 putIfChanged(buckets, name, bare, bucket -> withdraw(bucket, grants.bucketPolicy(name)));
             }
@@ -171,7 +171,8 @@ final class Withdrawals {
         Optional<Boolean> publicRead = withdrawn.contains(Grant.of(Grant.Kind.PUBLIC, bucket.name()))
                 ? Optional.of(false)
                 : bucket.publicRead();
-        return new Declaration.Bucket(bucket.name(), settings, publicRead, bucket.quota(), bucket.history());
+        return new Declaration.Bucket(
+                bucket.name(), settings, publicRead, bucket.quota(), bucket.history(), bucket.prefixes());
     }
 
     private boolean hadCredentials(UserInfo user) {

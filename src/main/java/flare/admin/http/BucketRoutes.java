@@ -4,9 +4,12 @@ import flare.admin.BucketDocuments;
 import flare.admin.MetadataReader;
 import flare.admin.SpaceAdministration;
 import flare.admin.json.BucketQuota;
+import flare.admin.json.PrefixRequest;
+import flare.admin.json.PrefixSpace;
 import flare.admin.json.SpaceStatus;
 import flare.metadata.Query;
 import flare.model.BucketName;
+import flare.model.PrefixRule;
 import flare.model.Quota;
 import flare.model.setting.SettingCondition;
 import flare.model.setting.SettingRef;
@@ -18,7 +21,7 @@ import org.apache.pekko.http.javadsl.model.ContentTypes;
 import org.apache.pekko.http.javadsl.model.HttpEntities;
 import org.apache.pekko.http.javadsl.server.Route;
 
-/** Buckets: their S3 configuration documents, their quotas and the space that they use. */
+/** Buckets: their S3 configuration documents, their quotas, their prefixes and the space that they use. */
 final class BucketRoutes extends ConditionalRoutes {
     private static final long DEFAULT_PAGE_SIZE = 1_000;
     private static final long MAX_PAGE_SIZE = 10_000;
@@ -38,6 +41,7 @@ final class BucketRoutes extends ConditionalRoutes {
                 at("/admin/buckets/settings", () -> withBody(this::settings)),
                 at("/admin/buckets/changes", () -> get(() -> withQuery(this::changes))),
                 at("/admin/buckets/quota", () -> withQuery(this::quota)),
+                at("/admin/buckets/prefixes", () -> withBody(body -> withQuery(query -> prefixes(query, body)))),
                 getJson("/admin/space", query -> listSpace(query.allowOnly("after", "limit"))));
     }
 
@@ -65,6 +69,28 @@ final class BucketRoutes extends ConditionalRoutes {
                 post(() -> conditionally(
                         quotaOf(query),
                         condition -> setQuota(query.allowOnly("bucket", "max-bytes", "max-objects"), condition))));
+    }
+
+    private Route prefixes(QueryParameters query, AdminBody body) {
+        return concat(
+                getOrHead(() -> getWithEtag(prefixesOf(query), () -> json(listPrefixes(query)))),
+                put(() -> conditionally(
+                        prefixesOf(query),
+                        condition -> space.setPrefixes(
+                                bucket(query), body.parse(PrefixRequest.class).toRules(), condition))));
+    }
+
+    private static SettingRef prefixesOf(QueryParameters query) {
+        return new SettingRef(
+                SettingRef.Kind.PREFIXES,
+                bucket(query.allowOnly("bucket", "limit")).value());
+    }
+
+    private CompletionStage<PrefixSpace.All> listPrefixes(QueryParameters query) {
+        long max = (long) PrefixRule.MAX_PER_BUCKET * PrefixRule.MAX_FOLDERS;
+        return space.prefixes(
+                bucket(query),
+                query.getLong("limit", 0, max).orElse(DEFAULT_PAGE_SIZE).intValue());
     }
 
     private static SettingRef quotaOf(QueryParameters query) {

@@ -26,6 +26,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class ClusterMetrics {
 
+    final PrefixMetrics prefixes;
+
     private final Metrics metrics;
     private final MultiGauge nodeCopies;
     private final MultiGauge nodeBytes;
@@ -39,6 +41,7 @@ final class ClusterMetrics {
 
     ClusterMetrics(Metrics metrics) {
         this.metrics = metrics;
+        prefixes = new PrefixMetrics(this::rows);
         nodeCopies = rows("flare.node.copies", "Copies recorded on the data node");
         nodeBytes = rows("flare.node.stored.bytes", "Bytes of the copies recorded on the data node");
         nodeFree = rows("flare.node.free.bytes", "Free bytes of the data node's disk");

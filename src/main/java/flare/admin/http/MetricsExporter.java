@@ -6,6 +6,7 @@ import flare.admin.json.AuditStatus;
 import flare.admin.json.DiskStatus;
 import flare.admin.json.Status;
 import flare.metadata.Query;
+import flare.model.PrefixUsage;
 import flare.telemetry.Metrics;
 import flare.telemetry.MetricsHistory;
 import java.nio.charset.StandardCharsets;
@@ -24,6 +25,9 @@ import org.jspecify.annotations.Nullable;
  * is not a Raft peer omits the cluster's gauges instead of exporting them without values.
  */
 public final class MetricsExporter {
+
+    /** The average number of folders with their own metrics for each bucket that may have metrics. */
+    private static final int FOLDERS_PER_BUCKET = 10;
 
     private final Metrics metrics;
     private final int buckets;
@@ -62,8 +66,9 @@ public final class MetricsExporter {
 
     private CompletionStage<String> collect(ProcessStatus process) {
         return process.status()
-                .thenCompose(status ->
-                        buckets(process, status).thenCombine(disks.get(), (page, own) -> render(status, page, own)));
+                .thenCompose(status -> buckets(process, status)
+                        .thenCompose(page -> prefixes(process, page)
+                                .thenCombine(disks.get(), (prefixes, own) -> render(status, page, prefixes, own))));
     }
 
     /** Returns empty if bucket metrics are disabled or the metadata is unavailable. */
@@ -73,13 +78,22 @@ public final class MetricsExporter {
                 : process.bucketSpace(buckets).handle((page, failure) -> Optional.ofNullable(page));
     }
 
-    private synchronized String render(Status status, Optional<Query.BucketSpacePage> page, List<DiskStatus> own) {
+    private CompletionStage<List<PrefixUsage>> prefixes(ProcessStatus process, Optional<Query.BucketSpacePage> page) {
+        return page.map(read -> process.prefixUsage(
+                                new Query.ListPrefixUsage(read.names(), buckets * FOLDERS_PER_BUCKET))
+                        .exceptionally(unavailable -> List.of()))
+                .orElseGet(() -> CompletableFuture.completedStage(List.of()));
+    }
+
+    private synchronized String render(
+            Status status, Optional<Query.BucketSpacePage> page, List<PrefixUsage> prefixes, List<DiskStatus> own) {
         diskMetrics.update(own);
         if (status.raft() != null) {
             if (clusterMetrics == null) {
                 clusterMetrics = new ClusterMetrics(metrics);
             }
             clusterMetrics.update(status, page);
+            clusterMetrics.prefixes.update(prefixes);
         }
         return metrics.scrape();
     }

@@ -2,6 +2,7 @@ package flare.admin.json;
 
 import flare.admin.json.history.HistoryTotals;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -9,6 +10,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param raftLogBytes the total size of the Raft logs of the peers that responded
  * @param buckets one page of buckets, sorted by name; their byte counts are 0 while {@code totals.counted} is false
+ * @param prefixes the declared prefixes of those buckets, with their first folders
  * @param next the {@code after} parameter for the next page, or null on the last page
  * @param waiting the reasons why some space has not been reclaimed yet
  */
@@ -18,12 +20,15 @@ public record SpaceStatus(
         HistoryTotals history,
         List<NodeSpace> nodes,
         List<BucketSpace> buckets,
+        List<PrefixSpace> prefixes,
         @Nullable String next,
         List<String> waiting) {
 
     public SpaceStatus {
         nodes = List.copyOf(nodes);
         buckets = List.copyOf(buckets);
+        // An older server does not send this field.
+        prefixes = List.copyOf(Objects.requireNonNullElse(prefixes, List.of()));
         waiting = List.copyOf(waiting);
     }
 

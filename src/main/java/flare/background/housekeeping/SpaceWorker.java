@@ -4,20 +4,23 @@ import flare.background.worker.BlockingMetadata;
 import flare.background.worker.Worker;
 import flare.metadata.Command;
 import flare.metadata.Query;
+import java.time.Duration;
 import java.util.Optional;
 
-/** Backfills the space usage counters for data that was stored before the counters existed. */
+/** Backfills the space usage counters for data that was stored before the counters existed, or before a prefix was declared. */
 public final class SpaceWorker implements Worker {
 
     private final BlockingMetadata metadata;
     private final int batch;
+    private final Duration interval;
     private final long term;
     private long done;
     private boolean more = true;
 
-    public SpaceWorker(BlockingMetadata metadata, int batch, long term) {
+    public SpaceWorker(BlockingMetadata metadata, int batch, Duration interval, long term) {
         this.metadata = metadata;
         this.batch = batch;
+        this.interval = interval;
         this.term = term;
     }
 
@@ -28,12 +31,14 @@ public final class SpaceWorker implements Worker {
 
     @Override
     public Step step() {
-        more = !metadata.read(new Query.GetSpace()).counted();
+        boolean counted = metadata.read(new Query.GetSpace()).counted();
+        more = !counted || metadata.read(new Query.HasUncountedPrefixes());
         if (more) {
-            more = metadata.submit(new Command.CountSpace(batch, term));
-            done += batch;
+            int rows = counted ? Command.SetPrefixes.PAGE_ROWS : batch;
+            more = metadata.submit(new Command.CountSpace(rows, term));
+            done += rows;
         }
-        return more ? new Step.Busy(0) : new Step.Done();
+        return more ? new Step.Busy(0) : Step.Idle.untilChange(interval);
     }
 
     @Override

@@ -362,7 +362,7 @@ public final class Repair {
                 new ZoneCheckWorker(metadata, settings, nanoTime, term),
                 recode(term),
                 new AutoCodingWorker(metadata, dependencies.nodeMap()::find, settings, nanoTime, term),
-                new SpaceWorker(metadata, settings.batch(), term),
+                new SpaceWorker(metadata, settings.batch(), settings.interval(), term),
                 scrub.worker(metadata, term),
                 new RestartCheck(
                         metadata,

@@ -13,6 +13,7 @@ import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
@@ -105,16 +106,15 @@ public final class Text {
         List<List<String>> lines = new ArrayList<>();
         lines.add(header);
         lines.addAll(rows);
+        int[] widths = new int[header.size()];
+        Arrays.setAll(
+                widths,
+                at -> lines.stream().mapToInt(row -> row.get(at).length()).max().orElse(0));
         for (List<String> line : lines) {
             StringBuilder text = new StringBuilder();
             for (int column = 0; column < header.size(); column++) {
-                int at = column;
-                int width = lines.stream()
-                        .mapToInt(row -> row.get(at).length())
-                        .max()
-                        .orElse(0);
                 String cell = line.get(column);
-                text.append(cell).append(" ".repeat(width - cell.length() + 2));
+                text.append(cell).append(" ".repeat(widths[column] - cell.length() + 2));
             }
             out.println(text.toString().stripTrailing());
         }

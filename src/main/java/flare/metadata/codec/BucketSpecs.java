@@ -37,6 +37,9 @@ final class BucketSpecs {
             CommandSpec.of(Command.SetVersioning.class, Operation::getSetVersioning),
             CommandSpec.of(Command.SetObjectLock.class, Operation::getSetObjectLock),
             CommandSpec.of(Command.SetQuota.class, Operation::getSetQuota),
+            CommandSpec.of(Command.SetPrefixes.class, Operation::getSetPrefixes)
+                    .checked(set -> CommandCheck.limit(set.limit()))
+                    .since(FeatureLevel.PREFIXES),
             CommandSpec.of(Command.SetDocument.class, Operation::getSetDocument)
                     .checked(set -> set.document().ifPresent(document -> check(set.kind(), document)))
                     .since(set -> PolicyLevel.of(set.document().filter(document -> set.kind() == DocumentKind.POLICY))),

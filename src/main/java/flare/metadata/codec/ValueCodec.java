@@ -19,6 +19,7 @@ import flare.metadata.wire.NewBlobValue;
 import flare.metadata.wire.NumberValue;
 import flare.metadata.wire.ObjectRow;
 import flare.metadata.wire.PartInfoValue;
+import flare.metadata.wire.PrefixRuleValue;
 import flare.metadata.wire.ProvenanceValue;
 import flare.metadata.wire.QuotaValue;
 import flare.metadata.wire.SettingsValue;
@@ -36,6 +37,7 @@ import flare.model.ObjectExtras;
 import flare.model.ObjectInfo;
 import flare.model.ObjectKey;
 import flare.model.PartInfo;
+import flare.model.PrefixRule;
 import flare.model.Provenance;
 import flare.model.Quota;
 import flare.model.VersionId;
@@ -293,6 +295,17 @@ public final class ValueCodec {
                 extras.hasAcl() ? Optional.of(extras.getAcl()) : Optional.empty(),
                 extras.hasLock() ? LockCodec.decode(extras.getLock()) : VersionLock.NONE,
                 extras.hasEncryption() ? Optional.of(KeyCodec.decode(extras.getEncryption())) : Optional.empty());
+    }
+
+    public static PrefixRuleValue encode(PrefixRule rule) {
+        return PrefixRuleValue.newBuilder()
+                .setPattern(rule.pattern())
+                .setQuota(encode(rule.quota()))
+                .build();
+    }
+
+    public static PrefixRule decode(PrefixRuleValue rule) {
+        return new PrefixRule(rule.getPattern(), decode(rule.getQuota()));
     }
 
     public static QuotaValue encode(Quota quota) {

@@ -51,6 +51,7 @@ final class FsckVersions {
         long versions = 0;
         long buckets = 0;
         FsckHistory history = new FsckHistory(rows, findings);
+        FsckPrefixes prefixes = new FsckPrefixes(rows, findings);
         try (RowScan scan = rows.scan(Family.BUCKET, Keys.FIRST, Keys.LAST)) {
             while (scan.next()) {
                 findings.row();
@@ -59,6 +60,7 @@ final class FsckVersions {
                 versions += bucket.getVersions();
                 history.checkBucket(bucket);
                 history.checkFork(bucket);
+                prefixes.checkBucket(bucket);
                 buckets++;
             }
         }
@@ -71,6 +73,7 @@ final class FsckVersions {
         findings.compare("object rows", rows.count(Family.OBJECT), objects);
         findings.compare("noncurrent version rows", rows.count(Family.VERSION), versions);
         findings.compare("bucket name rows", rows.count(Family.BUCKET_NAME), buckets);
+        prefixes.checkRowCount();
         contents += history.check();
         findings.compare("content rows", rows.count(Family.EXTENTS), contents);
         findings.compare("null version index rows", rows.count(Family.NULL_VERSION), nullVersions);

@@ -7,6 +7,7 @@ import flare.metadata.backup.BackupException;
 import flare.metadata.backup.BackupHeader;
 import flare.metadata.codec.ValueCodec;
 import flare.metadata.rows.BlobRows;
+import flare.metadata.rows.DeclaredPrefix;
 import flare.metadata.rows.EntryBatch;
 import flare.metadata.rows.Family;
 import flare.metadata.rows.Keys;
@@ -22,9 +23,11 @@ import flare.metadata.wire.ExtentsRow;
 import flare.metadata.wire.PositionRow;
 import flare.metadata.wire.SliceRow;
 import flare.model.BlobId;
+import flare.model.BucketId;
 import java.io.ByteArrayInputStream;
 import java.io.DataInputStream;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -116,6 +119,12 @@ public final class PortableState {
                                 .clearUploads()
                                 .clearUploadBytes()
                                 .build()));
+        forEach(
+                Family.BUCKET,
+                (batch, row) -> batch.prefixes(
+                                new BucketId(ByteBuffer.wrap(row.key).getLong()))
+                        .all()
+                        .forEach(DeclaredPrefix::clearUploads));
         forEach(Family.EXTENTS, PortableState::countReferences);
     }
 

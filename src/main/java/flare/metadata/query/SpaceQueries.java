@@ -3,7 +3,9 @@ package flare.metadata.query;
 import flare.metadata.HandlerTable;
 import flare.metadata.Query;
 import flare.metadata.codec.ValueCodec;
+import flare.metadata.rows.BucketPrefixes;
 import flare.metadata.rows.BucketRows;
+import flare.metadata.rows.DeclaredPrefix;
 import flare.metadata.rows.EntryBatch;
 import flare.metadata.rows.Family;
 import flare.metadata.rows.Keys;
@@ -14,14 +16,19 @@ import flare.metadata.rows.SpaceTally;
 import flare.metadata.rows.StripeTally;
 import flare.metadata.wire.BucketRow;
 import flare.metadata.wire.CountersRow;
+import flare.metadata.wire.PrefixCounterRow;
 import flare.metadata.wire.StripeCountsRow;
 import flare.metadata.wire.UsageRow;
 import flare.model.BucketId;
 import flare.model.BucketName;
+import flare.model.PrefixRule;
+import flare.model.PrefixUsage;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.SequencedMap;
+import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 
 /** Runs queries about space usage on one snapshot. */
 final class SpaceQueries {
@@ -29,6 +36,11 @@ final class SpaceQueries {
     static final HandlerTable<SpaceQueries> HANDLERS = new HandlerTable<SpaceQueries>()
             .onQuery(Query.GetSpace.class, (queries, query) -> queries.space())
             .onQuery(Query.GetStripeCounts.class, (queries, query) -> queries.stripes())
+            .onQuery(Query.ListPrefixUsage.class, SpaceQueries::prefixes)
+            .onQuery(
+                    Query.HasUncountedPrefixes.class,
+                    (queries, query) ->
+                            BucketPrefixes.firstUncounted(queries.rows).isPresent())
             .onQuery(Query.ListBucketSpace.class, SpaceQueries::buckets);
 
     private final RowReader rows;
@@ -90,6 +102,62 @@ final class SpaceQueries {
             }
         }
         return new Query.BucketSpacePage(counted, found, Optional.empty());
+    }
+
+    private List<PrefixUsage> prefixes(Query.ListPrefixUsage list) {
+        record Found(BucketName bucket, DeclaredPrefix prefix) {}
+        List<Found> found = new ArrayList<>();
+        for (BucketName name : list.buckets()) {
+            byte[] id = rows.get(Family.BUCKET_NAME, Keys.name(name.value()));
+            if (id != null) {
+                new BucketPrefixes(rows, new BucketId(ByteBuffer.wrap(id).getLong()))
+                        .all()
+                        .forEach(prefix -> found.add(new Found(name, prefix)));
+            }
+        }
+        int share = fairShare(
+                found.stream()
+                        .map(Found::prefix)
+                        .filter(prefix -> prefix.rule().hasWildcard())
+                        .mapToInt(DeclaredPrefix::folders)
+                        .sorted()
+                        .toArray(),
+                list.folders());
+        return found.stream().map(one -> usage(one.bucket, one.prefix, share)).toList();
+    }
+
+    /** Returns the highest limit per pattern with which the ascending numbers of folders add up to at most the total. */
+    private static int fairShare(int[] folders, int total) {
+        int remaining = total;
+        for (int i = 0; i < folders.length; i++) {
+            int share = remaining / (folders.length - i);
+            if (folders[i] > share) {
+                return share;
+            }
+            remaining -= folders[i];
+        }
+        return PrefixRule.MAX_FOLDERS;
+    }
+
+    /** The shared counter, and that of a prefix without an asterisk, are always included. */
+    private static PrefixUsage usage(BucketName bucket, DeclaredPrefix prefix, int limit) {
+        PrefixRule rule = prefix.rule();
+        SequencedMap<ByteString, PrefixCounterRow> stored = prefix.storedCounters(limit + 1);
+        int omitted = rule.hasWildcard() ? Math.max(0, prefix.folders() - limit) : 0;
+        if (!rule.hasWildcard()) {
+            stored.putIfAbsent(ByteString.copyFromUtf8(rule.pattern()), PrefixCounterRow.getDefaultInstance());
+        } else if (omitted > 0 && !stored.containsKey(DeclaredPrefix.SHARED)) {
+            stored.pollLastEntry();
+        }
+        List<PrefixUsage.Counter> counters = new ArrayList<>();
+        stored.forEach((name, row) -> counters.add(new PrefixUsage.Counter(
+                name.toStringUtf8(),
+                row.getObjects(),
+                row.getBytes(),
+                row.getVersions(),
+                row.getOlderBytes(),
+                row.getUploadBytes())));
+        return new PrefixUsage(bucket, rule, prefix.isCounted(), counters, omitted);
     }
 
     private Query.BucketSpace bucket(BucketId id) {

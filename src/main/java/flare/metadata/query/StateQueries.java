@@ -8,6 +8,7 @@ import flare.metadata.StoredContent;
 import flare.metadata.WorkerCursor;
 import flare.metadata.codec.CommandCheck;
 import flare.metadata.codec.ValueCodec;
+import flare.metadata.rows.BucketPrefixes;
 import flare.metadata.rows.BucketRows;
 import flare.metadata.rows.EntryBatch;
 import flare.metadata.rows.Extents;
@@ -153,9 +154,10 @@ public final class StateQueries {
         if (bucket.getRecorded()) {
             HistoryRows.checkLimit(bucket, Objects.requireNonNull(HistoryRows.find(rows, bucket.getId())));
         }
-        if (bucket.hasQuota()) {
+        BucketPrefixes prefixes = new BucketPrefixes(rows, check.bucket());
+        if (bucket.hasQuota() || prefixes.hasQuota()) {
             ObjectRow replaced = versions.current(check.bucket(), check.key());
-            BucketRows.checkQuota(bucket, check.bytes() - (replaced == null ? 0 : replaced.getSize()), 0);
+            prefixes.checkQuotas(bucket, check.key(), check.bytes() - (replaced == null ? 0 : replaced.getSize()), 0);
         }
         return true;
     }

@@ -3,6 +3,7 @@ package flare.metadata.rows;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import flare.metadata.codec.ValueCodec;
 import flare.metadata.wire.BucketRow;
 import flare.metadata.wire.DeletedBucketRow;
 import flare.metadata.wire.InheritedDocumentRow;
@@ -36,6 +37,9 @@ public record BucketRecovery(EntryBatch batch) {
         if (bucket.hasQuota()) {
             deleted.setQuota(bucket.getQuota());
         }
+        batch.prefixes(new BucketId(bucket.getId()))
+                .rules()
+                .forEach(rule -> deleted.addPrefixes(ValueCodec.encode(rule)));
         for (DocumentKind kind : KINDS) {
             Optional.ofNullable(batch.get(Family.DOCUMENT, Keys.document(new BucketId(bucket.getId()), kind.name())))
                     .flatMap(stored -> kind == DocumentKind.POLICY ? keepDenials(stored) : Optional.of(stored))
@@ -54,6 +58,12 @@ public record BucketRecovery(EntryBatch batch) {
         if (deleted.hasQuota()) {
             bucket.setQuota(deleted.getQuota());
         }
+        batch.prefixes(new BucketId(bucket.getId()))
+                .declare(
+                        batch,
+                        deleted.getPrefixesList().stream()
+                                .map(ValueCodec::decode)
+                                .toList());
         Set<String> kinds = new TreeSet<>(bucket.getDocumentsList());
         for (InheritedDocumentRow each : deleted.getRecoveredDocumentsList()) {
             kinds.add(each.getKind());

@@ -1,15 +1,14 @@
 package flare.metadata.rows;
 
-import flare.metadata.codec.ValueCodec;
 import flare.metadata.wire.BucketRow;
 import flare.metadata.wire.BucketRowOrBuilder;
+import flare.metadata.wire.QuotaValue;
 import flare.model.BucketId;
 import flare.model.BucketInfo.DocumentKind;
 import flare.model.BucketInfo.Versioning;
 import flare.model.Fault;
 import flare.model.FlareException;
-import flare.model.Quota;
-import java.util.Optional;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Interprets the settings in a bucket's row. */
@@ -68,28 +67,30 @@ public final class BucketRows {
      * @param bytes the net change in bytes
      * @param versions the net change in the number of versions
      */
-    public static void checkQuota(BucketRowOrBuilder bucket, long bytes, long versions) {
-        if (!bucket.hasQuota()) {
-            return;
+    static void checkQuota(BucketRowOrBuilder bucket, long bytes, long versions) {
+        if (bucket.hasQuota()) {
+            long usedBytes = bucket.getBytes() + bucket.getOlderBytes() + bucket.getUploadBytes();
+            Supplier<String> subject = () -> "Bucket " + bucket.getName();
+            checkBytes(subject, bucket.getQuota(), usedBytes, bytes);
+            checkVersions(subject, bucket.getQuota(), bucket.getObjects() + bucket.getVersions(), versions);
         }
-        Quota quota = ValueCodec.decode(bucket.getQuota());
-        long usedBytes = bucket.getBytes() + bucket.getOlderBytes() + bucket.getUploadBytes();
-        checkLimit(bucket, quota.maxBytes(), usedBytes, bytes, "bytes");
-        checkLimit(
-                bucket,
-                quota.maxObjects(),
-                bucket.getObjects() + bucket.getVersions(),
-                versions,
-                "objects and versions");
     }
 
-    private static void checkLimit(BucketRowOrBuilder bucket, Optional<Long> max, long used, long added, String unit) {
-        if (added > 0 && max.isPresent() && used + added > max.get()) {
+    static void checkBytes(Supplier<String> subject, QuotaValue quota, long used, long added) {
+        checkLimit(subject, quota.getMaxBytes(), used, added, "bytes");
+    }
+
+    static void checkVersions(Supplier<String> subject, QuotaValue quota, long used, long added) {
+        checkLimit(subject, quota.getMaxObjects(), used, added, "objects and versions");
+    }
+
+    private static void checkLimit(Supplier<String> subject, long max, long used, long added, String unit) {
+        if (added > 0 && max > 0 && used + added > max) {
             String suffix = unit.equals("bytes") ? " bytes" : "";
             throw new FlareException(
                     Fault.QUOTA_EXCEEDED,
-                    "Bucket " + bucket.getName() + " would exceed its quota of " + max.get() + " " + unit + " (used: "
-                            + used + suffix + ", requested: " + added + suffix + ")");
+                    subject.get() + " would exceed its quota of " + max + " " + unit + " (used: " + used + suffix
+                            + ", requested: " + added + suffix + ")");
         }
     }
 }

@@ -30,7 +30,7 @@ import org.rocksdb.WriteBatchWithIndex;
 
 /**
  * Collects the effects of one log entry into one atomic write. Reads see the entry's earlier writes. Frequently changed
- * rows (counters, sessions, buckets, histories and usage) are cached as builders and written once by {@link #finish}.
+ * rows (counters, sessions, buckets, histories, prefixes and usage) are cached as builders and written once by {@link #finish}.
  */
 public final class EntryBatch implements RowReader, AutoCloseable {
 
@@ -45,6 +45,7 @@ public final class EntryBatch implements RowReader, AutoCloseable {
     private final Map<Long, Long> firstSavedResults = new TreeMap<>();
     private final Map<Long, BucketRow.Builder> buckets = new TreeMap<>();
     private final Map<Long, HistoryRow.Builder> histories = new TreeMap<>();
+    private final Map<Long, BucketPrefixes> prefixes = new TreeMap<>();
     private final List<BucketId> removedBuckets = new ArrayList<>();
     private final Map<NodeId, UsageRow.Builder> usages = new TreeMap<>();
     private final Set<Family> listedDeleted = EnumSet.noneOf(Family.class);
@@ -55,7 +56,7 @@ public final class EntryBatch implements RowReader, AutoCloseable {
     public EntryBatch(Store store) {
         this.store = store;
         this.counters = MetaRows.counters(this).toBuilder();
-        this.space = new SpaceTally(counters);
+        this.space = new SpaceTally(counters, this::prefixes);
     }
 
     @Override
@@ -228,6 +229,10 @@ public final class EntryBatch implements RowReader, AutoCloseable {
         delete(Family.HISTORY, HistoryKeys.state(bucket));
     }
 
+    public BucketPrefixes prefixes(BucketId bucket) {
+        return prefixes.computeIfAbsent(bucket.value(), id -> new BucketPrefixes(this, bucket));
+    }
+
     public UsageRow.Builder usage(NodeId node) {
         return usages.computeIfAbsent(
                 node, id -> readOr(Family.USAGE, Keys.node(id), UsageRow.getDefaultInstance()).toBuilder());
@@ -250,6 +255,7 @@ public final class EntryBatch implements RowReader, AutoCloseable {
         });
         buckets.forEach((id, bucket) -> put(Family.BUCKET, Keys.number(id), bucket.build()));
         histories.forEach((id, history) -> put(Family.HISTORY, HistoryKeys.state(id), history.build()));
+        prefixes.values().forEach(ofBucket -> ofBucket.save(this));
         usages.forEach((node, usage) -> put(Family.USAGE, Keys.node(node), usage.build()));
         put(Family.META, Keys.COUNTERS, counters.build());
     }

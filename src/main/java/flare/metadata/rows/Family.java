@@ -53,7 +53,9 @@ public enum Family {
     /** Targets, change logs and subscriptions. {@link ChangeRows} defines the rows. */
     CHANGE("change", true, true),
     /** The history of buckets, with its jobs. {@link HistoryKeys} defines the rows. */
-    HISTORY("history", true, true);
+    HISTORY("history", true, true),
+    /** The declared prefixes of buckets, and their counters. {@link BucketPrefixes} defines the rows. */
+    PREFIX("prefix", true, true);
 
     private final String id;
     private final boolean queue;

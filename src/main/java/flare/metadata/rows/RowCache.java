@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 final class RowCache {
 
     private static final Set<Family> FAMILIES =
-            EnumSet.of(Family.META, Family.NODE, Family.USAGE, Family.SESSION, Family.BUCKET);
+            EnumSet.of(Family.META, Family.NODE, Family.USAGE, Family.SESSION, Family.BUCKET, Family.PREFIX);
     private static final int MAX_ROWS = 1024;
     private static final int MAX_ROW_BYTES = 1024;
 

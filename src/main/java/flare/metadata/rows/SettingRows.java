@@ -18,19 +18,24 @@ public final class SettingRows {
 
     private final RowReader rows;
     private final Function<BucketId, @Nullable BucketRowOrBuilder> buckets;
+    private final Function<BucketId, BucketPrefixes> prefixes;
 
-    private SettingRows(RowReader rows, Function<BucketId, @Nullable BucketRowOrBuilder> buckets) {
+    private SettingRows(
+            RowReader rows,
+            Function<BucketId, @Nullable BucketRowOrBuilder> buckets,
+            Function<BucketId, BucketPrefixes> prefixes) {
+        this.prefixes = prefixes;
         this.rows = rows;
         this.buckets = buckets;
     }
 
     public static SettingRows ofSnapshot(RowReader rows) {
-        return new SettingRows(rows, id -> BucketRows.find(rows, id));
+        return new SettingRows(rows, id -> BucketRows.find(rows, id), id -> new BucketPrefixes(rows, id));
     }
 
     /** Includes the changes to bucket rows that the batch has not written yet. */
     public static SettingRows ofBatch(EntryBatch batch) {
-        return new SettingRows(batch, batch::bucket);
+        return new SettingRows(batch, batch::bucket, batch::prefixes);
     }
 
     /** Returns empty if the setting is not stored, or if its bucket or user does not exist. */
@@ -56,6 +61,7 @@ public final class SettingRows {
                 bucket(name)
                         .filter(BucketRowOrBuilder::hasQuota)
                         .map(row -> row.getQuota().toByteArray());
+            case PREFIXES -> bucketId(name).flatMap(id -> prefixes.apply(id).encodeRules());
             case NOTIFICATION -> rules(name, Purpose.NOTIFICATION);
             case REPLICATION -> rules(name, Purpose.REPLICATION);
             case FEED ->

@@ -4,14 +4,18 @@ import flare.metadata.wire.BlobRow;
 import flare.metadata.wire.BucketRow;
 import flare.metadata.wire.CountersRow;
 import flare.metadata.wire.CountersRowOrBuilder;
+import flare.model.BucketId;
+import flare.model.UploadRef;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Maintains the totals of stored bytes. Older releases did not keep these totals, so {@code SpaceCommands} computes
  * them once by scanning all rows, family by family in key order. A change to a row updates the totals only if the scan
- * has already passed that row. The totals are therefore correct when the scan ends, and identical on all peers.
+ * has already passed that row. The totals are therefore correct when the scan ends, and identical on all peers. Each
+ * {@link DeclaredPrefix} follows the same rule with a scan of its own.
  */
 public final class SpaceTally {
 
@@ -20,9 +24,11 @@ public final class SpaceTally {
             List.of(Family.EXTENTS, Family.PART, Family.BLOB, Family.OBJECT, Family.VERSION);
 
     private final CountersRow.Builder counters;
+    private final Function<BucketId, BucketPrefixes> prefixes;
 
-    SpaceTally(CountersRow.Builder counters) {
+    SpaceTally(CountersRow.Builder counters, Function<BucketId, BucketPrefixes> prefixes) {
         this.counters = counters;
+        this.prefixes = prefixes;
     }
 
     public boolean isStarted() {
@@ -44,8 +50,11 @@ public final class SpaceTally {
                 && Arrays.compareUnsigned(key, counters.getSpacePosition().toByteArray()) <= 0;
     }
 
-    /** Records a change in the size of a row in OBJECT. */
-    public void object(BucketRow.Builder bucket, byte[] key, long change) {
+    /** Records a change in the number and the size of the rows in OBJECT. */
+    public void object(BucketRow.Builder bucket, byte[] key, int rows, long change) {
+        bucket.setObjects(bucket.getObjects() + rows);
+        counters.setObjects(counters.getObjects() + rows);
+        prefixes.apply(new BucketId(bucket.getId())).record(Family.OBJECT, key, rows, change);
         if (isCounted(Family.OBJECT, key)) {
             addObject(bucket, change);
         }
@@ -56,8 +65,10 @@ public final class SpaceTally {
         counters.setBytes(counters.getBytes() + change);
     }
 
-    /** Records a change in the size of a row in VERSION. */
-    public void older(BucketRow.Builder bucket, byte[] key, long change) {
+    /** Records a change in the number and the size of the rows in VERSION. */
+    public void older(BucketRow.Builder bucket, byte[] key, int rows, long change) {
+        bucket.setVersions(bucket.getVersions() + rows);
+        prefixes.apply(new BucketId(bucket.getId())).record(Family.VERSION, key, rows, change);
         if (isCounted(Family.VERSION, key)) {
             addOlder(bucket, change);
         }
@@ -69,8 +80,10 @@ public final class SpaceTally {
     }
 
     /** Records a change in the size of a row in PART. The bucket is null if it was deleted. */
-    public void part(BucketRow.@Nullable Builder bucket, byte[] key, long change) {
-        if (isCounted(Family.PART, key)) {
+    public void part(BucketRow.@Nullable Builder bucket, UploadRef upload, int number, long change) {
+        prefixes.apply(upload.bucket())
+                .record(Family.UPLOAD, Keys.upload(upload.bucket(), upload.key(), upload.id()), 0, change);
+        if (isCounted(Family.PART, Keys.part(upload.id(), number))) {
             addPart(bucket, change);
         }
     }

@@ -6,6 +6,7 @@ import flare.metadata.HandlerTable;
 import flare.metadata.codec.LockCodec;
 import flare.metadata.codec.LogTime;
 import flare.metadata.codec.ValueCodec;
+import flare.metadata.rows.BucketPrefixes;
 import flare.metadata.rows.BucketRows;
 import flare.metadata.rows.EntryBatch;
 import flare.metadata.rows.Family;
@@ -22,6 +23,7 @@ import flare.model.VersionLock;
 import flare.model.VersionLock.Retention;
 import java.nio.ByteBuffer;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
 
@@ -33,6 +35,7 @@ final class BucketCommands {
             .on(Command.DeleteBucket.class, BucketCommands::delete)
             .on(Command.SetVersioning.class, BucketCommands::setVersioning)
             .on(Command.SetQuota.class, BucketCommands::setQuota)
+            .on(Command.SetPrefixes.class, BucketCommands::setPrefixes)
             .on(Command.SetDocument.class, BucketCommands::setDocument);
 
     private final ApplyContext entry;
@@ -90,6 +93,7 @@ final class BucketCommands {
         new HistoryRecorder(entry).recordBucketDeletion(delete.bucket());
         bucket.getDocumentsList().forEach(kind -> batch.delete(Family.DOCUMENT, Keys.document(delete.bucket(), kind)));
         LifecycleCommands.remove(batch, bucket);
+        batch.prefixes(delete.bucket()).declare(batch, List.of());
         batch.removeBucket(bucket);
         if (bucket.getLogged()) {
             new ChangeLogCommands(entry, this).onBucketDeleted(delete.bucket());
@@ -123,6 +127,14 @@ final class BucketCommands {
                 Fault.UNAVAILABLE,
                 () -> "Space usage is still being calculated after an upgrade. Try again later.");
         bucket.setQuota(ValueCodec.encode(set.quota()));
+        return new Command.Done();
+    }
+
+    private Command.Done setPrefixes(Command.SetPrefixes set) {
+        get(set.bucket());
+        BucketPrefixes prefixes = batch.prefixes(set.bucket());
+        prefixes.declare(batch, set.rules());
+        prefixes.count(batch, set.limit());
         return new Command.Done();
     }
 

@@ -3,7 +3,7 @@ package flare.metadata.state;
 import flare.metadata.Command;
 import flare.metadata.HandlerTable;
 import flare.metadata.codec.ValueCodec;
-import flare.metadata.rows.BucketRows;
+import flare.metadata.rows.BucketPrefixes;
 import flare.metadata.rows.EntryBatch;
 import flare.metadata.rows.Extents;
 import flare.metadata.rows.Family;
@@ -154,10 +154,11 @@ final class MultipartCommands {
 
     private void checkQuota(BucketRow.Builder bucket, UploadRef upload, int number, long bytes) {
         objects.versions().checkHistoryLimit(bucket);
-        if (bucket.hasQuota()) {
+        BucketPrefixes prefixes = batch.prefixes(upload.bucket());
+        if (bucket.hasQuota() || prefixes.hasQuota()) {
             PartRow old = batch.read(Family.PART, Keys.part(upload.id(), number), PartRow.parser());
             long replaced = old == null ? 0 : old.getInfo().getSize();
-            BucketRows.checkQuota(bucket, bytes - replaced, 0);
+            prefixes.checkQuotas(bucket, upload.key(), bytes - replaced, 0);
         }
     }
 
@@ -199,7 +200,7 @@ final class MultipartCommands {
     }
 
     private void count(UploadRef upload, int number, long bytes) {
-        batch.space().part(batch.bucket(upload.bucket()), Keys.part(upload.id(), number), bytes);
+        batch.space().part(batch.bucket(upload.bucket()), upload, number, bytes);
     }
 
     ObjectInfo complete(Command.CompleteUpload complete) {

@@ -174,7 +174,7 @@ final class ObjectCommands {
         return add(bucket, described, extents);
     }
 
-    /** Checks no quota, because the bucket cannot grow. Its history can, because it keeps the source's content row. */
+    /** The bucket cannot grow, but a prefix can. So can the history, because it keeps the source's content row. */
     Command.Done rename(Command.RenameObject rename) {
         BucketRow.Builder bucket = buckets.get(rename.source().bucket());
         ApplyContext.require(
@@ -190,6 +190,13 @@ final class ObjectCommands {
         checkCondition(rename.condition(), replaced, rename.key());
         if (!rename.key().equals(rename.source().key())) {
             versions.checkHistoryLimit(bucket);
+            batch.prefixes(rename.source().bucket())
+                    .checkMove(
+                            bucket,
+                            rename.source().key(),
+                            rename.key(),
+                            source.getSize() - (replaced == null ? 0 : replaced.getSize()),
+                            replaced == null ? 1 : 0);
             ObjectRow moved = obeysBucketRules()
                     ? BucketRules.of(batch, bucket, EncryptionRules.BUCKET).admitRenamed(source)
                     : source;

@@ -2,6 +2,7 @@ package flare.metadata.state;
 
 import flare.metadata.Command;
 import flare.metadata.HandlerTable;
+import flare.metadata.rows.BucketPrefixes;
 import flare.metadata.rows.EntryBatch;
 import flare.metadata.rows.Family;
 import flare.metadata.rows.Keys;
@@ -19,7 +20,7 @@ import java.nio.ByteBuffer;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.jspecify.annotations.Nullable;
 
-/** Scans rows written before space accounting was introduced, and adds them to the {@link SpaceTally} totals. */
+/** Adds the rows that are older than space accounting, or than a declared prefix, to the {@link SpaceTally} totals. */
 final class SpaceCommands {
 
     static final HandlerTable<SpaceCommands> HANDLERS =
@@ -41,7 +42,13 @@ final class SpaceCommands {
         while (remaining > 0 && !SpaceTally.isComplete(batch.counters())) {
             remaining -= countPage(remaining);
         }
-        return !SpaceTally.isComplete(batch.counters());
+        if (!SpaceTally.isComplete(batch.counters())) {
+            return true;
+        }
+        int limit = remaining;
+        BucketPrefixes.firstUncounted(batch)
+                .ifPresent(bucket -> batch.prefixes(bucket).count(batch, limit));
+        return BucketPrefixes.firstUncounted(batch).isPresent();
     }
 
     /** Counts up to {@code limit} rows of the current column family, and returns the number of rows counted. */

@@ -1,6 +1,7 @@
 package flare.metadata.state;
 
 import flare.metadata.codec.ValueCodec;
+import flare.metadata.rows.BucketPrefixes;
 import flare.metadata.rows.BucketRows;
 import flare.metadata.rows.EntryBatch;
 import flare.metadata.rows.Family;
@@ -11,6 +12,7 @@ import flare.metadata.wire.ObjectRow;
 import flare.model.BucketId;
 import flare.model.BucketInfo.Versioning;
 import flare.model.Fault;
+import flare.model.ObjectInfo;
 import flare.model.ObjectKey;
 import flare.model.VersionId;
 import flare.model.VersionLock;
@@ -61,16 +63,18 @@ final class VersionCommands {
                 : VersionId.NULL;
     }
 
-    /** Rejects a new version that would exceed the quota. Space freed by replacing a null version is deducted. */
+    /** Rejects a new version that would exceed a quota. Space freed by replacing a null version is deducted. */
     void checkQuota(BucketRow.Builder bucket, ObjectKey key, VersionId added, long bytes) {
-        if (!bucket.hasQuota()) {
+        BucketId id = new BucketId(bucket.getId());
+        BucketPrefixes prefixes = batch.prefixes(id);
+        if (!bucket.hasQuota() && !prefixes.hasQuota()) {
             return;
         }
-        BucketId id = new BucketId(bucket.getId());
         ObjectRow current = rows.current(id, key);
         ObjectRow replaced =
                 !added.isNull() ? null : current != null && !current.getNamed() ? current : rows.olderNull(id, key);
-        BucketRows.checkQuota(bucket, bytes - (replaced == null ? 0 : replaced.getSize()), replaced == null ? 1 : 0);
+        prefixes.checkQuotas(
+                bucket, key, bytes - (replaced == null ? 0 : replaced.getSize()), replaced == null ? 1 : 0);
     }
 
     /** Rejects an upload while the bucket's history is above its limit. */
@@ -181,7 +185,7 @@ final class VersionCommands {
             byte[] rowKey = Keys.object(id, key);
             batch.put(Family.OBJECT, rowKey, row);
             ages.add(bucket, key, row);
-            batch.space().object(bucket, rowKey, row.getSize() - current.getSize());
+            batch.space().object(bucket, rowKey, 0, row.getSize() - current.getSize());
             return current;
         }
         ObjectRow replaced = null;
@@ -349,20 +353,13 @@ final class VersionCommands {
         byte[] rowKey = Keys.object(new BucketId(bucket.getId()), key);
         batch.put(Family.OBJECT, rowKey, row);
         ages.add(bucket, key, row);
-        countObjects(bucket, 1);
-        batch.space().object(bucket, rowKey, row.getSize());
+        batch.space().object(bucket, rowKey, 1, row.getSize());
     }
 
     private void deleteCurrent(BucketRow.Builder bucket, ObjectKey key, ObjectRow row) {
         byte[] rowKey = Keys.object(new BucketId(bucket.getId()), key);
         batch.delete(Family.OBJECT, rowKey);
-        countObjects(bucket, -1);
-        batch.space().object(bucket, rowKey, -row.getSize());
-    }
-
-    private void countObjects(BucketRow.Builder bucket, int change) {
-        bucket.setObjects(bucket.getObjects() + change);
-        batch.counters().setObjects(batch.counters().getObjects() + change);
+        batch.space().object(bucket, rowKey, -1, -row.getSize());
     }
 
     private void putOlder(BucketRow.Builder bucket, ObjectKey key, ObjectRow row) {
@@ -370,8 +367,7 @@ final class VersionCommands {
         byte[] rowKey = Keys.version(id, key.bytes(), row.getVersion());
         batch.put(Family.VERSION, rowKey, row);
         ages.add(bucket, key, row);
-        bucket.setVersions(bucket.getVersions() + 1);
-        batch.space().older(bucket, rowKey, row.getSize());
+        batch.space().older(bucket, rowKey, 1, row.getSize());
         if (!row.getNamed()) {
             batch.put(Family.NULL_VERSION, Keys.object(id, key), Keys.number(row.getVersion()));
         }
@@ -381,8 +377,7 @@ final class VersionCommands {
         BucketId id = new BucketId(bucket.getId());
         byte[] rowKey = Keys.version(id, key.bytes(), row.getVersion());
         batch.delete(Family.VERSION, rowKey);
-        bucket.setVersions(bucket.getVersions() - 1);
-        batch.space().older(bucket, rowKey, -row.getSize());
+        batch.space().older(bucket, rowKey, -1, -row.getSize());
         if (!row.getNamed()) {
             batch.delete(Family.NULL_VERSION, Keys.object(id, key));
         }

@@ -14,6 +14,7 @@ public record SettingRef(Kind kind, String subject, String part) {
         VERSIONING,
         OBJECT_LOCK,
         QUOTA,
+        PREFIXES,
         LIFECYCLE,
         NOTIFICATION,
         REPLICATION,

@@ -22,6 +22,8 @@ import flare.model.FlareException;
 import flare.model.NodeId;
 import flare.model.NodeInfo;
 import flare.model.NodeState;
+import flare.model.PrefixRule;
+import flare.model.PrefixUsage;
 import flare.model.Quota;
 import flare.model.layout.CodingPolicy;
 import java.net.URI;
@@ -186,6 +188,11 @@ final class FixedMetadata implements Metadata {
             ChunkId chunk = new ChunkId(new BlobId(1, 2), 0);
             return List.of(
                     new Command.FreedCopy(list.node(), chunk, 89), new Command.FreedCopy(list.node(), chunk, 90));
+        }
+        if (query instanceof Query.ListPrefixUsage) {
+            List<PrefixUsage.Counter> counters = List.of(new PrefixUsage.Counter("logs/", 1, 20, 1, 3, 400));
+            return List.of(new PrefixUsage(
+                    new BucketName("a-bucket"), new PrefixRule("logs/", Quota.NONE), counted, counters, 0));
         }
         if (query instanceof Query.ListBucketSpace list) {
             List<Query.BucketSpace> page = Stream.of("a-bucket", "b-bucket", "c-bucket")

@@ -72,6 +72,14 @@ class MetricsExporterTest extends AdminPortFixture {
     }
 
     @Test
+    void exportsAPrefixOnlyAfterItsCount() {
+        assertThat(text(get(LOOPBACK, "/metrics")))
+                .contains("flare_prefix_bytes{bucket=\"a-bucket\",folder=\"logs/\",prefix=\"logs/\"} 423.0");
+        metadata.counted = false;
+        assertThat(text(get(LOOPBACK, "/metrics"))).doesNotContain("flare_prefix_bytes{");
+    }
+
+    @Test
     void exportsSpaceTotalsAndFirstBuckets() {
         assertThat(text(get(LOOPBACK, "/metrics")))
                 .contains("flare_space_stored_object_bytes 5000.0")

@@ -212,8 +212,8 @@ final class EntryCodecTest {
         ReplicatedState model = new ModelState();
         long index = 0;
         // The model has no history. HistoryModelTest checks the outcomes of those commands.
-        for (Golden golden : EnumSet.complementOf(
-                EnumSet.of(Golden.HISTORY, Golden.RESTORE_RULES, Golden.HISTORY_AUTHORS, Golden.KEPT_SETTINGS))) {
+        for (Golden golden : EnumSet.complementOf(EnumSet.of(
+                Golden.HISTORY, Golden.RESTORE_RULES, Golden.HISTORY_AUTHORS, Golden.KEPT_SETTINGS, Golden.PREFIXES))) {
             ReplicatedState.Position next = new ReplicatedState.Position(3, ++index);
             for (Outcome outcome :
                     model.apply(next, LogTime.of(1), golden.entry().commands())) {

@@ -66,6 +66,7 @@ enum Golden {
     KEPT_SETTINGS("level-13-kept-settings", GoldenKeptSettings::entry),
     FETCHED_BLOB("level-13-fetched-blob", GoldenFetchedBlob::entry),
     LDAP("level-13-ldap", GoldenLdap::entry),
+    PREFIXES("level-13-prefixes", GoldenPrefixes::entry),
     DISCARDS("level-13-discards", GoldenDiscards::entry),
     DECLARED_GRANTS("level-13-declared-grants", GoldenDeclaredGrants::entry);
 

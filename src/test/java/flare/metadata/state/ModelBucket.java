@@ -14,6 +14,7 @@ import flare.model.FlareException;
 import flare.model.ObjectInfo;
 import flare.model.ObjectKey;
 import flare.model.ObjectPart;
+import flare.model.PrefixRule;
 import flare.model.Quota;
 import flare.model.VersionId;
 import flare.model.VersionMark;
@@ -49,6 +50,7 @@ final class ModelBucket {
     Versioning versioning = Versioning.UNVERSIONED;
     Optional<BucketLock> lock = Optional.empty();
     Quota quota = Quota.NONE;
+    List<PrefixRule> prefixes = List.of();
     Optional<ModelChangeLog> log = Optional.empty();
     final ModelLifecycle.Rules lifecycle = new ModelLifecycle.Rules();
     /** Present once the bucket has received a version id from another store. */

@@ -155,6 +155,13 @@ final class ModelObjects {
         checkCondition(rename.condition(), bucket.current(rename.key()));
         if (!rename.key().equals(rename.source().key())) {
             ObjectInfo old = from.info();
+            Version replaced = bucket.current(rename.key());
+            quotas.checkPrefixes(
+                    bucket,
+                    Optional.of(old.key()),
+                    rename.key(),
+                    old.size() - (replaced == null ? 0 : replaced.info().size()),
+                    replaced == null ? 1 : 0);
             ModelEntry.require(
                     entry.featureLevel < 13
                             || old.extras().encryption().isPresent()

@@ -66,6 +66,12 @@ final class ModelQueries {
             }
             case Query.GetWorker get -> state.workers.find(get.worker());
             case Query.FindBucket find -> state.buckets.named(find.name()).map(bucket -> bucket.id);
+            case Query.HasUncountedPrefixes _ -> false;
+            case Query.ListPrefixUsage list ->
+                list.buckets().stream()
+                        .flatMap(name -> state.buckets.named(name).stream())
+                        .flatMap(bucket -> state.space.prefixes(bucket).stream())
+                        .toList();
             // The query may accept everything, because the command makes the final check.
             case Query.CheckQuota _ -> true;
             case Query.FindWriteTarget find ->

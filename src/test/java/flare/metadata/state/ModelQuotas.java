@@ -6,8 +6,10 @@ import flare.metadata.state.ModelBucket.Version;
 import flare.model.BucketInfo.Versioning;
 import flare.model.Fault;
 import flare.model.ObjectKey;
+import flare.model.PrefixUsage;
 import flare.model.Quota;
 import flare.model.replica.Replica;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 
@@ -42,19 +44,45 @@ final class ModelQuotas {
                                 && one.info().versionId().isNull())
                         .findFirst()
                         .orElse(null);
-        check(bucket, bytes - (replaced == null ? 0 : replaced.info().size()), replaced == null ? 1 : 0);
+        check(bucket, key, bytes - (replaced == null ? 0 : replaced.info().size()), replaced == null ? 1 : 0);
     }
 
-    void check(ModelBucket bucket, long bytes, long versions) {
-        Quota quota = bucket.quota;
-        if (quota.isNone()) {
-            return;
+    void check(ModelBucket bucket, ObjectKey key, long bytes, long versions) {
+        if (!bucket.quota.isNone()) {
+            Query.BucketSpace has = space.get().space(bucket);
+            check(
+                    bucket.quota,
+                    has.bytes() + has.olderBytes() + has.uploadBytes(),
+                    bytes,
+                    has.objects() + has.olderVersions(),
+                    versions);
         }
-        Query.BucketSpace has = space.get().space(bucket);
-        long all = has.bytes() + has.olderBytes() + has.uploadBytes() + bytes;
-        ModelEntry.require(bytes <= 0 || all <= quota.maxBytes().orElse(Long.MAX_VALUE), Fault.QUOTA_EXCEEDED, "bytes");
-        long count = has.objects() + has.olderVersions() + versions;
+        checkPrefixes(bucket, Optional.empty(), key, bytes, versions);
+    }
+
+    /** @param from the old key of a renamed object */
+    void checkPrefixes(ModelBucket bucket, Optional<ObjectKey> from, ObjectKey key, long bytes, long versions) {
+        for (PrefixUsage usage :
+                bucket.prefixes.isEmpty() ? List.<PrefixUsage>of() : space.get().prefixes(bucket)) {
+            Optional<String> folder = ListedPrefixes.folderOf(usage.rule(), key);
+            if (folder.isPresent() && !folder.equals(from.flatMap(old -> ListedPrefixes.folderOf(usage.rule(), old)))) {
+                PrefixUsage.Counter has = usage.counters().stream()
+                        .filter(counter -> counter.folder().equals(folder.get()))
+                        .findAny()
+                        .orElse(new PrefixUsage.Counter("", 0, 0, 0, 0, 0));
+                check(usage.rule().quota(), has.totalBytes(), bytes, has.objects() + has.olderVersions(), versions);
+            }
+        }
+    }
+
+    private static void check(Quota quota, long usedBytes, long bytes, long usedVersions, long versions) {
         ModelEntry.require(
-                versions <= 0 || count <= quota.maxObjects().orElse(Long.MAX_VALUE), Fault.QUOTA_EXCEEDED, "objects");
+                bytes <= 0 || usedBytes + bytes <= quota.maxBytes().orElse(Long.MAX_VALUE),
+                Fault.QUOTA_EXCEEDED,
+                "bytes");
+        ModelEntry.require(
+                versions <= 0 || usedVersions + versions <= quota.maxObjects().orElse(Long.MAX_VALUE),
+                Fault.QUOTA_EXCEEDED,
+                "objects");
     }
 }

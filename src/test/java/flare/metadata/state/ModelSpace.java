@@ -5,6 +5,9 @@ import flare.metadata.Query;
 import flare.metadata.rows.Keys;
 import flare.model.BlobId;
 import flare.model.NodeId;
+import flare.model.ObjectInfo;
+import flare.model.ObjectKey;
+import flare.model.PrefixUsage;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -13,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Computes the model's byte totals by brute force. It only stores the progress of the counting scan. */
@@ -158,6 +162,18 @@ final class ModelSpace {
                 following.size() > page.size()
                         ? Optional.of(page.getLast().name().value())
                         : Optional.empty());
+    }
+
+    /** The model's buckets are so small that the command that declares a prefix also finishes its count. */
+    List<PrefixUsage> prefixes(ModelBucket bucket) {
+        List<ObjectInfo> versions =
+                bucket.all().stream().map(ModelBucket.Version::info).toList();
+        Map<ObjectKey, Long> parts = uploads.all.values().stream()
+                .filter(upload -> upload.ref.bucket().equals(bucket.id))
+                .collect(Collectors.toMap(upload -> upload.ref.key(), ModelSpace::bytes, Long::sum));
+        return bucket.prefixes.stream()
+                .map(rule -> new PrefixUsage(bucket.name, rule, true, ListedPrefixes.count(rule, versions, parts), 0))
+                .toList();
     }
 
     Query.BucketSpace space(ModelBucket bucket) {

@@ -127,6 +127,10 @@ public final class ModelState implements SimpleState {
             case Command.SetVersioning set -> buckets.setVersioning(set);
             case Command.SetDocument set -> buckets.setDocument(set);
             case Command.SetQuota set -> quotas.set(set);
+            case Command.SetPrefixes set -> {
+                buckets.get(set.bucket()).prefixes = set.rules();
+                yield new Command.Done();
+            }
             case Command.SetLifecycle set -> lifecycle.set(set);
             case Command.IndexAges index -> lifecycle.index(index);
             case Command.ExpireVersions expire -> lifecycle.expire(expire);

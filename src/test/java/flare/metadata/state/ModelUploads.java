@@ -257,7 +257,8 @@ final class ModelUploads {
 
     private void checkQuota(ModelBucket bucket, Upload upload, int number, long bytes) {
         Part old = upload.parts.get(number);
-        quotas.check(bucket, bytes - (old == null ? 0 : old.info().size()), 0);
+        quotas.check(
+                bucket, upload.info.key(), bytes - (old == null ? 0 : old.info().size()), 0);
     }
 
     private static ModelBucket.Content join(List<Part> parts) {

@@ -18,6 +18,7 @@ import flare.model.CiphertextSize;
 import flare.model.FlareException;
 import flare.model.ObjectAttributes;
 import flare.model.ObjectExtras;
+import flare.model.PrefixRule;
 import flare.model.Quota;
 import flare.model.UploadId;
 import flare.model.UploadRef;
@@ -163,8 +164,16 @@ public final class RandomCommands {
         return FeatureLevel.SUPPORTED - random.nextInt(5) / 4;
     }
 
+    private Quota quota() {
+        return random.nextInt(3) == 0
+                ? Quota.NONE
+                : new Quota(
+                        Optional.of(1L + random.nextInt(400)),
+                        random.nextBoolean() ? Optional.of(1L + random.nextInt(6)) : Optional.empty());
+    }
+
     private Command<?> bucketCommand() {
-        return switch (random.nextInt(6)) {
+        return switch (random.nextInt(7)) {
             case 0, 1 ->
                 new Command.CreateBucket(
                         new BucketName("bucket" + random.nextInt(3)),
@@ -172,14 +181,14 @@ public final class RandomCommands {
                         random.nextBoolean() ? Map.of() : Map.of(documentKind(), document()),
                         random.nextInt(3) == 0);
             case 2 -> new Command.DeleteBucket(ids.emptyBucket());
-            case 5 ->
-                new Command.SetQuota(
+            case 5 -> new Command.SetQuota(ids.bucket(), quota());
+            case 6 ->
+                new Command.SetPrefixes(
                         ids.bucket(),
-                        random.nextInt(3) == 0
-                                ? Quota.NONE
-                                : new Quota(
-                                        Optional.of(1L + random.nextInt(400)),
-                                        random.nextBoolean() ? Optional.of(1L + random.nextInt(6)) : Optional.empty()));
+                        Stream.of("*/", "k3/")
+                                .filter(pattern -> random.nextInt(3) > 0)
+                                .map(pattern -> new PrefixRule(pattern, quota()))
+                                .toList());
             case 3 -> new Command.SetVersioning(ids.bucket(), random.nextInt(3) > 0);
             default ->
                 maybeConditional(new Command.SetDocument(

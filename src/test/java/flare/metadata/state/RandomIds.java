@@ -86,7 +86,12 @@ final class RandomIds {
     }
 
     ObjectKey key() {
-        return ObjectKey.of("k" + random.nextInt(6));
+        return key(random.nextInt(6));
+    }
+
+    /** Some keys are in folders, so that declared prefixes match them. */
+    static ObjectKey key(int number) {
+        return ObjectKey.of(List.of("k0", "k1", "k2", "k3/a", "k3/b", "k4/a").get(number));
     }
 
     /** Usually returns a live session, and otherwise an ended or unknown one. */

@@ -68,9 +68,15 @@ final class RandomWrites {
     private final SteppedState state;
     private final Sink sink;
     private final RandomKeys keys;
+    private final List<String> objectKeys;
     private long blobs;
 
     RandomWrites(Random random, SteppedState state, Sink sink) {
+        this(random, state, sink, KEYS);
+    }
+
+    RandomWrites(Random random, SteppedState state, Sink sink, List<String> objectKeys) {
+        this.objectKeys = objectKeys;
         this.random = random;
         this.state = state;
         this.sink = sink;
@@ -257,8 +263,8 @@ final class RandomWrites {
         return Map.of("t", "" + random.nextInt(9));
     }
 
-    private ObjectKey key() {
-        return ObjectKey.of(pick(KEYS));
+    ObjectKey key() {
+        return ObjectKey.of(pick(objectKeys));
     }
 
     private Optional<ObjectInfo> anyVersion(BucketId bucket) {

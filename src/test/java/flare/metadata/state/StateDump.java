@@ -78,15 +78,16 @@ final class StateDump {
             queries.add(new Query.GetLifecycle(new BucketId(bucket)));
             queries.add(new Query.ListLifecycleBuckets(Optional.of(new BucketId(bucket)), bucket));
             queries.add(new Query.FindBucket(new BucketName("bucket" + (bucket - 1))));
+            queries.add(new Query.ListPrefixUsage(List.of(new BucketName("bucket" + (bucket - 1))), ALL));
             queries.add(new Query.FindWriteTarget(new BucketName("bucket" + (bucket - 1))));
             queries.add(new Query.GetBucket(new BucketName("bucket" + (bucket - 1))));
             queries.add(new Query.ListBuckets(Set.of(bucket % 2 == 0 ? "" : "someone"), "", "bucket0", bucket));
             for (int key = 0; key < 6; key++) {
                 BucketId id = new BucketId(bucket);
-                queries.add(new Query.StatObject(id, ObjectKey.of("k" + key)));
-                dump.put("keys of k" + key + " in " + id, keys(state, id, ObjectKey.of("k" + key)));
+                queries.add(new Query.StatObject(id, RandomIds.key(key)));
+                dump.put("keys of k" + key + " in " + id, keys(state, id, RandomIds.key(key)));
                 queries.add(new Query.OpenObject(
-                        id, ObjectKey.of("k" + key), Optional.empty(), Optional.of(1 + key % 3), last(sessions)));
+                        id, RandomIds.key(key), Optional.empty(), Optional.of(1 + key % 3), last(sessions)));
             }
         }
         queries.add(new Query.GetWorker(WorkerCursor.RETURN_WATCH));
