@@ -1,6 +1,7 @@
 package flare.node;
 
 import flare.cli.backup.StoreRestorer;
+import flare.config.InvalidSettingException;
 import flare.config.UncheckedSettings;
 import flare.metadata.Command;
 import flare.metadata.WorkerCursor;
@@ -44,6 +45,10 @@ final class StoreRestore {
     }
 
     Manifest run(Consumer<Throwable> onFailure) throws IOException {
+        if (setup.settings().node().dataOnly()) {
+            throw new InvalidSettingException(
+                    "Cannot restore a store here, because FLARE_DATA_ONLY is set. Use a machine in flare.peers.");
+        }
         String peer = MetadataImport.configuredPeer(UncheckedSettings.load(setup.overrides()));
         Manifest backup = disks.select(request);
         setup.begin();
