@@ -12,6 +12,7 @@ from clients import (
     curl,
     deltalake,
     directories,
+    disk_classes,
     duckdb,
     erasure,
     from_minio,
@@ -96,5 +97,6 @@ APPLICATIONS = [
     two_sites,
     history,
     vault,
+    disk_classes,
 ]
 ALL = [*SHORT, *SDKS, *APPLICATIONS, *sts.JOBS, *targets.JOBS]

@@ -3,26 +3,20 @@
 import base64
 import concurrent.futures
 import contextlib
-import json
 import os
 import random
 import re
 import time
-import urllib.request
-from collections.abc import Callable
 from pathlib import Path
-from typing import Any
 
 import install as packages
 from context import Context
-from server import ACCESS_KEY, HOME, REGION, SECRET_KEY, Server, free_ports
+from local_store import FLARE, HOSTS, LocalStore, wait_until
+from server import Server
 from steps import equal, true
 from vault_server import Vault
 
 NAME = "vault"
-FLARE = os.path.join(HOME, "flare")
-HOSTS = ["127.0.0.2", "127.0.0.3", "127.0.0.4"]
-ADMIN_TOKEN = "the-admin-token-of-the-vault-job"
 # The small object is stored in the metadata, and the large one in chunks.
 SIZES = {"small": 100, "large": 3_000_000}
 MODES = {"plain": "", "s3": "AES256", "kms": "aws:kms"}
@@ -33,79 +27,12 @@ def install() -> None:
     packages.conda("vault")
 
 
-def wait_until(condition: Callable[[], object], what: str, seconds: int = 60) -> None:
-    deadline = time.monotonic() + seconds
-    while not condition():
-        true(time.monotonic() < deadline, f"after {seconds} s, it is not true that {what}")
-        time.sleep(0.2)
-
-
-class Store:
+class Store(LocalStore):
     """One server with six disks, or three machines with two disks each."""
 
     def __init__(self, c: Context, name: str, hosts: list[str]) -> None:
-        self.c, self.hosts, self.home = c, hosts, Path(c.path(name))
-        self.port = free_ports(30)
-        self.machines: list[Server] = []
-        self.disks = {host: [str(self.home / host / f"disk{n}") for n in range(6 // len(hosts))] for host in hosts}
-        self.shared = {
-            "FLARE_CLUSTER_SECRET": os.urandom(32).hex(),
-            "FLARE_ADMIN_TOKEN": ADMIN_TOKEN,
-            "FLARE_DATA_PORT": str(self.port + 20),
-            "FLARE_REQUIRE_MOUNTS": "false",
-        }
-        for disks in self.disks.values():
-            for disk in disks:
-                os.makedirs(disk)
-
-    def launch(self, host: str, variables: dict[str, str]) -> Server:
-        peers = ["--peers", ",".join(self.hosts)] if len(self.hosts) > 1 else []
-        options = ["-Dflare.encryption.vault.check-interval=2s", *peers, *self.disks[host]]
-        log = self.home / host / "server.log"
-        if log.exists():
-            log.rename(log.with_name(f"server-{time.monotonic_ns()}.log"))
-        machine = Server(
-            str(self.home / host), options=options, variables=self.shared | variables | {"FLARE_BIND": host}, first_port=self.port
-        )
-        machine.endpoint, machine.admin = f"http://{host}:{self.port}", f"http://{host}:{self.port + 1}"
-        return machine
-
-    def start(self, variables: dict[str, str]) -> None:
-        self.stop()
-        self.machines = [self.launch(host, variables) for host in self.hosts]
-        for machine in self.machines:
-            machine.wait()
-
-    def stop(self) -> None:
-        for machine in self.machines:
-            machine.process.terminate()
-        for machine in self.machines:
-            machine.stop()
-
-    def flare(self, *arguments: str, fails: bool | str = False) -> str:
-        variables = {"FLARE_ADMIN": self.machines[0].admin, "FLARE_ADMIN_TOKEN": ADMIN_TOKEN}
-        return self.c.run(FLARE, *arguments, env=variables, fails=fails).decode()
-
-    def admin(self, path: str, method: str = "GET", machine: int = 0) -> Any:
-        headers = {"Authorization": f"Bearer {ADMIN_TOKEN}"}
-        request = urllib.request.Request(f"{self.machines[machine].admin}/admin/{path}", method=method, headers=headers)
-        with urllib.request.urlopen(request, timeout=60) as response:
-            return json.load(response)
-
-    def reports(self, text: str) -> bool:
-        return all(text in json.dumps(self.admin("status", machine=index)) for index in range(len(self.machines)))
-
-    def s3(self, machine: Server, path: str, *options: str) -> tuple[int, bytes]:
-        signing = [
-            "--aws-sigv4",
-            f"aws:amz:{REGION}:s3",
-            "-u",
-            f"{ACCESS_KEY}:{SECRET_KEY}",
-            "-H",
-            "x-amz-content-sha256: UNSIGNED-PAYLOAD",
-        ]
-        output = self.c.run("curl", "-sS", "--noproxy", "*", "-w", "%{http_code}", *signing, *options, f"{machine.endpoint}/data{path}")
-        return int(output[-3:]), output[:-3]
+        disks = [f"disk{n}" for n in range(6 // len(hosts))]
+        super().__init__(c, name, hosts, disks, ["-Dflare.encryption.vault.check-interval=2s"])
 
     def put(self, machine: Server, key: str, mode: str, size: str) -> int:
         header = ["-H", f"x-amz-server-side-encryption: {MODES[mode]}"] if MODES[mode] else []
@@ -280,12 +207,7 @@ def check_store(c: Context, store: Store, vault: Vault, name: str) -> None:
 
 def check_restore(c: Context, store: Store, source: str, number: int, variables: dict[str, str]) -> None:
     """Restores without Vault, and then starts the server with the given variables."""
-    host = store.hosts[0]
-    ports = {f"FLARE_{kind}PORT": str(store.port + offset) for offset, kind in enumerate(("", "ADMIN_", "RAFT_"))}
-    root = {"FLARE_ROOT_ACCESS_KEY": ACCESS_KEY, "FLARE_ROOT_SECRET_KEY": SECRET_KEY}
-    environment = store.shared | ports | root | {"FLARE_DATA_DIR": str(store.home / host / "data")}
-    options = ["--key", c.path("backup.key"), "--backup", str(number)]
-    c.run(FLARE, "backup", "restore", c.path(source + "-backups"), *store.disks[host], *options, env=environment)
+    store.restore(c.path(source + "-backups"), number, {})
     store.start(variables)
     store.check()
     store.stop()

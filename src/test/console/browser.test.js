@@ -34,6 +34,7 @@ describe('the console', { concurrency: short ? 2 : 1 }, async () => {
   });
   await import('./nodes.js');
   await import('./backups.js');
+  await import('./disk-classes.js');
   await import('./looks.js');
   await import('./failures.js');
 });

@@ -9,6 +9,7 @@ import flare.metadata.CommitLimit;
 import flare.metadata.Metadata;
 import flare.metadata.Query;
 import flare.metadata.WorkerCursor;
+import flare.model.DiskClass;
 import flare.model.Fault;
 import flare.model.FlareException;
 import flare.model.NodeId;
@@ -63,8 +64,26 @@ public final class ClusterNodes {
         this.writeQuorum = writeQuorum;
     }
 
-    private record Recorded(
-            List<Query.NodeUsage> nodes, int wantedCopies, CodingPolicy coding, Set<Coding> storedSchemes) {
+    private record Recorded(List<Query.NodeUsage> nodes, ClusterSettings settings, Set<Coding> storedSchemes) {
+
+        int wantedCopies() {
+            return settings.wantedCopies();
+        }
+
+        /** Returns the records of the node's class. Stripes are not counted by class, but none is wider than its class. */
+        Recorded around(NodeInfo node) {
+            if (settings.declared().isEmpty()) {
+                return this;
+            }
+            List<Query.NodeUsage> own = Query.NodeUsage.inClass(nodes, node.diskClass());
+            long holders = own.stream().filter(usage -> usage.copies() > 0).count();
+            return new Recorded(
+                    own,
+                    settings.in(node.diskClass()),
+                    storedSchemes.stream()
+                            .filter(scheme -> scheme.width() <= holders)
+                            .collect(Collectors.toSet()));
+        }
 
         Optional<Coding> widestStoredScheme() {
             return storedSchemes.stream().max(Comparator.comparingInt(Coding::width));
@@ -79,8 +98,7 @@ public final class ClusterNodes {
         return CompletableFuture.allOf(nodes, settings, stripes)
                 .thenApply(done -> new Recorded(
                         nodes.join(),
-                        settings.join().map(ClusterSettings::wantedCopies).orElse(1),
-                        settings.join().map(ClusterSettings::coding).orElse(CodingPolicy.OFF),
+                        settings.join().orElseGet(() -> new ClusterSettings(1, 0, "")),
                         stripes.join().bytesByScheme().keySet()));
     }
 
@@ -88,7 +106,8 @@ public final class ClusterNodes {
         return readRecords().thenApply(recorded -> {
             Map<NodeId, NodeHealth> probed = healthByNode();
             return recorded.nodes().stream()
-                    .map(usage -> status(usage, probed.get(usage.node().id()), drainBlocker(usage, recorded)))
+                    .map(usage -> status(
+                            usage, probed.get(usage.node().id()), drainBlocker(usage, recorded.around(usage.node()))))
                     .toList();
         });
     }
@@ -170,8 +189,8 @@ public final class ClusterNodes {
             if (usage.node().id().equals(id) && state == NodeState.LOST) {
                 rejectIfReadable(usage);
             } else if (usage.node().id().equals(id) && state == NodeState.DRAINING) {
-                rejectIfNeededForWrites(usage.node(), recorded.wantedCopies());
-                rejectIfNeededForStripes(usage, recorded);
+                rejectIfNeededForWrites(usage.node(), recorded.around(usage.node()));
+                rejectIfNeededForStripes(usage, recorded.around(usage.node()));
             } else if (usage.node().id().equals(id) && state == NodeState.REMOVED) {
                 rejectIfRepairWouldStop(recorded.nodes(), usage.node());
             }
@@ -221,11 +240,17 @@ public final class ClusterNodes {
     }
 
     /** Rejects a drain that would leave too few nodes for writes. An unusable node can always be drained. */
-    private void rejectIfNeededForWrites(NodeInfo node, int wantedCopies) {
-        int needed = Quorum.of(wantedCopies, writeQuorum);
+    private void rejectIfNeededForWrites(NodeInfo node, Recorded recorded) {
+        if (node.diskClass() != DiskClass.DEFAULT && recorded.nodes().stream().allMatch(usage -> usage.copies() == 0)) {
+            return;
+        }
+        int needed = Quorum.of(recorded.wantedCopies(), writeQuorum);
+        Set<NodeId> sameClass =
+                recorded.nodes().stream().map(usage -> usage.node().id()).collect(Collectors.toSet());
         Set<NodeId> usable = health.get().stream()
                 .filter(NodeHealth::usable)
                 .map(NodeHealth::node)
+                .filter(sameClass::contains)
                 .collect(Collectors.toSet());
         int left = usable.size() - 1;
         if (usable.contains(node.id()) && left < needed) {
@@ -248,7 +273,7 @@ public final class ClusterNodes {
                 .filter(other -> !other.id().equals(node.id()))
                 .map(NodeInfo::zone)
                 .toList();
-        CodingPolicy policy = recorded.coding();
+        CodingPolicy policy = recorded.settings().coding();
         String addNode = policy.auto()
                 ? "Add a node, and repeat the drain before coding=auto widens the scheme"
                         + " (flare.repair.widen-coding-after, 1 hour by default)"
@@ -266,7 +291,10 @@ public final class ClusterNodes {
                             + ". With --force, the drain starts now, but it cannot move"
                             + " the shards of full stripes until you add a node");
         }
-        Optional<Coding> current = policy.scheme().filter(scheme -> policy.slots(scheme, zones) < scheme.width());
+        // The scheme of a declared class follows its disks.
+        Optional<Coding> current = policy.scheme()
+                .filter(_ -> node.diskClass() == DiskClass.DEFAULT)
+                .filter(scheme -> policy.slots(scheme, zones) < scheme.width());
         if (current.isPresent()) {
             throw new FlareException(
                     Fault.CONFLICT,
@@ -340,6 +368,7 @@ public final class ClusterNodes {
                 health == null ? -1 : health.trashBytes(),
                 health == null ? null : health.volume(),
                 health == null || health.directory().isEmpty() ? null : health.directory(),
-                health == null ? null : health.failedAt().map(Instant::toString).orElse(null));
+                health == null ? null : health.failedAt().map(Instant::toString).orElse(null),
+                usage.node().diskClass().ifDeclared().map(DiskClass::label).orElse(null));
     }
 }

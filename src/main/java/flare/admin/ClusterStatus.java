@@ -224,7 +224,10 @@ public final class ClusterStatus implements ProcessStatus {
                 certificate.get().orElse(null),
                 cluster.isPresent() ? null : NOT_INITIALIZED,
                 obstacles(cluster),
-                warnings);
+                warnings,
+                cluster.map(state -> ClassReport.of(
+                                state.settings(), nodes, stored.space(), stored.survival(), dataNodes.writeQuorum()))
+                        .orElse(List.of()));
     }
 
     /** A full metadata disk prevents uploads. The process stays ready, so that it still receives reads and deletes. */

@@ -17,6 +17,10 @@ final class RecodeAdvice {
 
     static Optional<String> of(
             ClusterSettings cluster, Query.StripeCounts stripes, Query.Space space, Query.Counts counts) {
+        if (cluster.declared().isPresent()) {
+            // The totals do not tell the classes apart.
+            return Optional.empty();
+        }
         Optional<Coding> target = cluster.coding().scheme();
         double factor = target.map(Coding::spaceFactor).orElse((double) cluster.wantedCopies());
         int failures = target.map(Coding::parity).orElse(cluster.wantedCopies() - 1);

@@ -9,6 +9,7 @@ import flare.metadata.CommitLimit;
 import flare.metadata.FeatureLevel;
 import flare.metadata.Query;
 import flare.metadata.StoreFlag;
+import flare.model.DiskClass;
 import flare.model.Fault;
 import flare.model.FlareException;
 import flare.model.layout.Coding;
@@ -66,7 +67,8 @@ public final class SettingsAdministration {
      */
     public CompletionStage<Status.Cluster> changeCoding(CodingChange change, boolean forced) {
         CompletableFuture<ClusterState> cluster = readCluster();
-        CompletableFuture<List<NodeStatus>> nodes = dataNodes.list();
+        CompletableFuture<List<NodeStatus>> nodes =
+                dataNodes.list().thenApply(all -> NodeStatus.inClass(all, DiskClass.DEFAULT));
         CompletableFuture<Query.Space> space = reader.read(new Query.GetSpace());
         CompletableFuture<Query.StripeCounts> stripes = reader.read(new Query.GetStripeCounts());
         return CompletableFuture.allOf(cluster, nodes, space, stripes).thenCompose(read -> {

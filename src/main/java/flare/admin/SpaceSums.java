@@ -2,6 +2,7 @@ package flare.admin;
 
 import flare.admin.json.NodeStatus;
 import flare.admin.json.SpaceTotals;
+import flare.metadata.ClusterSettings;
 import flare.metadata.ClusterState;
 import flare.metadata.Query;
 import flare.model.layout.Coding;
@@ -18,9 +19,37 @@ final class SpaceSums {
     private SpaceSums() {}
 
     static SpaceTotals of(Query.Space space, List<NodeStatus> nodes, Optional<ClusterState> cluster, int writeQuorum) {
-        return cluster.map(ClusterState::settings)
-                .map(settings -> of(space, nodes, settings.wantedCopies(), settings.coding(), writeQuorum))
-                .orElseGet(() -> of(space, nodes, 1, CodingPolicy.OFF, writeQuorum));
+        if (cluster.isEmpty()) {
+            return of(space, nodes, 1, CodingPolicy.OFF, writeQuorum);
+        }
+        ClusterSettings settings = cluster.get().settings();
+        SpaceTotals all = of(space, nodes, settings.wantedCopies(), settings.coding(), writeQuorum);
+        if (settings.declared().isEmpty()) {
+            return all;
+        }
+        List<SpaceTotals.Capacity> rooms = settings.classes().stream()
+                .map(own -> roomOf(own, space, nodes, writeQuorum))
+                .toList();
+        return new SpaceTotals(
+                all.counted(),
+                all.stored(),
+                all.raw(),
+                new SpaceTotals.Capacity(
+                        settings.wantedCopies(),
+                        rooms.stream()
+                                .mapToLong(SpaceTotals.Capacity::totalBytes)
+                                .sum(),
+                        rooms.stream()
+                                .mapToLong(SpaceTotals.Capacity::freeBytes)
+                                .sum(),
+                        all.room().codingScheme()));
+    }
+
+    /** Returns the capacity of the disk class that the settings describe. */
+    static SpaceTotals.Capacity roomOf(
+            ClusterSettings own, Query.Space space, List<NodeStatus> nodes, int writeQuorum) {
+        return of(space, NodeStatus.inClass(nodes, own.diskClass()), own.wantedCopies(), own.coding(), writeQuorum)
+                .room();
     }
 
     static SpaceTotals of(Query.Space space, List<NodeStatus> nodes, int copies, CodingPolicy coding, int writeQuorum) {

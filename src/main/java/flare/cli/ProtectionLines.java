@@ -1,6 +1,8 @@
 package flare.cli;
 
+import flare.admin.json.ClassStatus;
 import flare.admin.json.RebuildStatus;
+import flare.admin.json.SpaceTotals;
 import flare.admin.json.Status;
 import flare.admin.json.StripeStatus;
 import flare.admin.json.WorkerStatus;
@@ -8,10 +10,11 @@ import flare.cli.common.Text;
 import flare.metadata.WorkerCursor;
 import java.io.PrintWriter;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/** The lines {@code coding}, {@code survives}, {@code protect} and {@code rebuild} of {@code flare status}. */
+/** The lines {@code coding}, {@code class}, {@code survives}, {@code protect} and {@code rebuild} of {@code flare status}. */
 final class ProtectionLines {
 
     private ProtectionLines() {}
@@ -23,6 +26,7 @@ final class ProtectionLines {
         if (coded && cluster != null && stripes != null) {
             out.println("coding    " + coding(cluster, stripes));
         }
+        status.classes().forEach(own -> out.println("class     " + describe(own)));
         if (status.survives() != null) {
             out.println("survives  " + status.survives().summary());
         }
@@ -47,6 +51,19 @@ final class ProtectionLines {
                 .filter(worker -> worker.name().equals(WorkerCursor.PROTECT)
                         && !worker.state().equals("stopped"))
                 .findFirst();
+    }
+
+    private static String describe(ClassStatus own) {
+        SpaceTotals.Capacity room = own.room();
+        Integer disks = own.survivesDisks();
+        Integer machines = own.survivesMachines();
+        return own.name() + (own.takesUnassigned() ? " (default)" : "") + ": " + Text.count(own.disks(), "disk") + ", "
+                + Objects.requireNonNullElse(room.codingScheme(), Text.count(room.copies(), "copy")) + ", "
+                + Text.bytes(room.freeBytes()) + " free of " + Text.bytes(room.totalBytes())
+                + (disks == null || machines == null
+                        ? ""
+                        : "; survives the loss of " + Text.count(disks, "disk")
+                                + (machines == 0 ? "" : " or " + Text.count(machines, "machine")));
     }
 
     private static String coding(Status.Cluster cluster, StripeStatus stripes) {

@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 
 /** Expands {@code flare.disks}, and changes the defaults of the settings that depend on the number of disks. */
 final class DiskDefaults {
@@ -19,6 +20,7 @@ final class DiskDefaults {
 
     private static final String DISKS = "flare.disks";
     private static final String METADATA_DIRS = "flare.metadata-dirs";
+    private static final List<String> CLASSES = List.of("flare.hdd-disks", "flare.ssd-disks");
     private static final String COPIES = "flare.copies";
     private static final int MAX_COPIES = 3;
     private static final int MIN_DISKS_FOR_CODING = 3;
@@ -30,7 +32,15 @@ final class DiskDefaults {
             List<Path> disks = DiskList.expand(words(config, DISKS));
             Config expanded = config.withValue(DISKS, toValue(disks))
                     .withValue(METADATA_DIRS, toValue(metadataDirs(config, disks)));
-            return disks.isEmpty() ? expanded : defaults(config, disks.size()).withFallback(expanded);
+            int inDefaultClass = disks.size();
+            for (String key : CLASSES) {
+                List<Path> declared = expand(key, () -> DiskList.expand(words(config, key)));
+                expanded = expanded.withValue(key, toValue(declared));
+                inDefaultClass -= declared.size();
+            }
+            return disks.isEmpty()
+                    ? expanded
+                    : defaults(config, Math.max(1, inDefaultClass)).withFallback(expanded);
         } catch (ConfigException e) {
             // A value has the wrong type. Binding the settings reports it, together with the allowed values.
             return config;
@@ -39,12 +49,19 @@ final class DiskDefaults {
 
     /** The list has the syntax of the disks, and must not overlap them. */
     private static List<Path> metadataDirs(Config config, List<Path> disks) {
-        try {
+        return expand(METADATA_DIRS, () -> {
             List<Path> directories = DiskList.expand(words(config, METADATA_DIRS));
             directories.forEach(directory -> disks.forEach(disk -> DiskList.requireSeparate(disk, directory)));
             return directories;
+        });
+    }
+
+    /** Reports the mistakes in a list of directories under the list's own name. */
+    private static List<Path> expand(String key, Supplier<List<Path>> list) {
+        try {
+            return list.get();
         } catch (InvalidSettingException e) {
-            throw new InvalidSettingException(String.valueOf(e.getMessage()).replace(DISKS, METADATA_DIRS));
+            throw new InvalidSettingException(String.valueOf(e.getMessage()).replace(DISKS, key));
         }
     }
 

@@ -6,6 +6,7 @@ import flare.config.value.Allowed;
 import flare.config.value.NotAllowedException;
 import flare.config.value.Secret;
 import flare.model.ByteSize;
+import flare.model.DiskClass;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -32,7 +33,9 @@ public record NodeSettings(
         Optional<Path> clusterSecretFile,
         Duration clusterSecretReloadInterval,
         Duration shutdownLimit,
-        List<Path> metadataDirs) {
+        List<Path> metadataDirs,
+        List<Path> hddDisks,
+        List<Path> ssdDisks) {
 
     /** The minimum length of the cluster secret: 128 bits in hex. */
     public static final ByteSize MIN_SECRET = new ByteSize(32);
@@ -55,6 +58,12 @@ public record NodeSettings(
                     "metadata-dirs",
                     "no value unless flare.disks is set. Without disks, the metadata is in flare.data-dir");
         }
+        if (!hddDisks.isEmpty() && !ssdDisks.isEmpty()) {
+            throw new NotAllowedException(
+                    "ssd-disks", "no value, because flare.hdd-disks is set. All other disks count as SSDs");
+        }
+        checkClass("hdd-disks", hddDisks, disks, peers.isEmpty());
+        checkClass("ssd-disks", ssdDisks, disks, peers.isEmpty());
         if (peers.isEmpty() && advertise.isPresent()) {
             throw new NotAllowedException("advertise", "no value unless flare.peers is set");
         }
@@ -88,6 +97,27 @@ public record NodeSettings(
         String key = "flare.shutdown-limit";
         Config given = ConfigFactory.parseMap(settings.containsKey(key) ? Map.of(key, settings.get(key)) : Map.of());
         return given.withFallback(ConfigFactory.defaultReference()).getDuration(key);
+    }
+
+    private static void checkClass(String key, List<Path> declared, List<Path> disks, boolean isAlone) {
+        if (!disks.containsAll(declared)) {
+            throw new NotAllowedException(key, "directories that are also listed as disks of this server");
+        }
+        if (isAlone && !declared.isEmpty() && disks.size() - declared.size() < 2) {
+            throw new NotAllowedException(
+                    key,
+                    "a list that leaves at least two disks for the default class. Put a single SSD into"
+                            + " flare.metadata-dirs instead, where it also holds the smallest objects");
+        }
+    }
+
+    public DiskClass classOf(Path disk) {
+        return hddDisks.contains(disk) ? DiskClass.HDD : ssdDisks.contains(disk) ? DiskClass.SSD : DiskClass.DEFAULT;
+    }
+
+    /** Returns the number of listed disks in the default class. */
+    public int defaultDisks() {
+        return disks.size() - hddDisks.size() - ssdDisks.size();
     }
 
     /** Returns true if several disks or machines are listed. */

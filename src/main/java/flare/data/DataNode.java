@@ -2,6 +2,7 @@ package flare.data;
 
 import flare.chunk.BlockCrcs;
 import flare.model.ChunkId;
+import flare.model.DiskClass;
 import flare.model.layout.ChunkRecord;
 import flare.model.layout.Coding;
 import flare.telemetry.SyncTimes;
@@ -203,10 +204,11 @@ public interface DataNode extends CopyProvider {
      *
      * @param directory the absolute path
      * @param replaces the nodes whose disks were in this place before, oldest first
+     * @param diskClass the class that the node's process declares for it
      */
-    record Slot(String directory, List<UUID> replaces) {
+    record Slot(String directory, List<UUID> replaces, DiskClass diskClass) {
 
-        public static final Slot NONE = new Slot("", List.of());
+        public static final Slot NONE = new Slot("", List.of(), DiskClass.DEFAULT);
 
         public Slot {
             replaces = List.copyOf(replaces);

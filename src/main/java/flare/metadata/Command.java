@@ -12,6 +12,7 @@ import flare.model.Checksum;
 import flare.model.ChecksumAlgorithm;
 import flare.model.ChunkId;
 import flare.model.Deletion;
+import flare.model.DiskClass;
 import flare.model.NodeId;
 import flare.model.NodeState;
 import flare.model.ObjectAttributes;
@@ -31,6 +32,7 @@ import flare.model.encryption.MasterKey;
 import flare.model.encryption.Salt;
 import flare.model.encryption.WrappedKey;
 import flare.model.layout.ChunkRecord;
+import flare.model.layout.Coding;
 import flare.model.layout.CodingPolicy;
 import flare.model.lifecycle.LifecycleRules;
 import flare.model.replica.Replica;
@@ -87,7 +89,14 @@ public sealed interface Command<R> {
     record InitCluster(UUID clusterId, ClusterSettings settings) implements Command<ClusterState> {}
 
     /** Adds a node, or returns the id that its UUID already has. Fails with CONFLICT if that node was removed. */
-    record AddNode(UUID uuid, URI url, String zone, double weight) implements Command<NodeId> {}
+    record AddNode(UUID uuid, URI url, String zone, double weight, Optional<DiskClass> diskClass)
+            implements Command<NodeId> {
+
+        /** Adds a node of the default class. */
+        public AddNode(UUID uuid, URI url, String zone, double weight) {
+            this(uuid, url, zone, weight, Optional.empty());
+        }
+    }
 
     /**
      * Records a node's URL and incarnation (its start counter). Fails with CONFLICT if the incarnation is too low,
@@ -155,6 +164,9 @@ public sealed interface Command<R> {
      *     so that it cannot undo an operator's concurrent change.
      */
     record SetCoding(CodingPolicy policy, OptionalLong term) implements Command<ClusterState> {}
+
+    /** Stores the scheme of the declared disk class. Has no effect in a cluster without one. */
+    record SetClassCoding(Optional<Coding> scheme, long term) implements Command<Done> {}
 
     // ---- buckets and objects ----------------------------------------------------------------------------------------
 
@@ -269,8 +281,20 @@ public sealed interface Command<R> {
      *     be the newest. If it is 0 and this version is a delete marker, the key must have no other version.
      * @param newerKept how many newer noncurrent versions must exist, not counting delete markers
      * @param tags the tags that the version must have
+     * @param storageClass if present, the version is not removed, but gets this storage class and moves to hard disks
      */
-    record Expiry(ObjectKey key, long version, long successor, int newerKept, Map<String, String> tags) {
+    record Expiry(
+            ObjectKey key,
+            long version,
+            long successor,
+            int newerKept,
+            Map<String, String> tags,
+            Optional<String> storageClass) {
+
+        public Expiry(ObjectKey key, long version, long successor, int newerKept, Map<String, String> tags) {
+            this(key, version, successor, newerKept, tags, Optional.empty());
+        }
+
         public Expiry {
             tags = Collections.unmodifiableMap(new TreeMap<>(tags));
         }

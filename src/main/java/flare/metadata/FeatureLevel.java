@@ -25,7 +25,7 @@ import java.util.stream.Collectors;
  * declarations, the rules and checks of restores, lifecycle rules that keep more than 100 versions, key shares and keys in Vault.
  * It also adds announced version ids, conditional changes of settings, earlier notification rules, targets for root's buckets,
  * the settings of deleted buckets, the authors of changes in a history, the removal of unreadable objects, whole-store backups,
- * users from LDAP, and the condition keys {@code flare:AllowedByUserPolicy} and {@code ldap:}.
+ * disk classes, users from LDAP, and the condition keys {@code flare:AllowedByUserPolicy} and {@code ldap:}.
  */
 public final class FeatureLevel {
 
@@ -115,6 +115,9 @@ public final class FeatureLevel {
 
     /** The level that users from an LDAP directory, linked groups and the {@code ldap:} condition keys require. */
     public static final int LDAP = 13;
+
+    /** Disk classes, the class of a bucket, and lifecycle transitions. */
+    public static final int DISK_CLASSES = 13;
 
     /** The remedy for a level that is too low. It names the highest level, so that one command enables every feature. */
     public static final String HOW_TO_RAISE =

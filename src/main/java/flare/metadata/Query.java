@@ -7,6 +7,7 @@ import flare.model.BucketInfo.Document;
 import flare.model.BucketName;
 import flare.model.CanonicalId;
 import flare.model.ChunkId;
+import flare.model.DiskClass;
 import flare.model.NodeId;
 import flare.model.NodeInfo;
 import flare.model.NodeState;
@@ -135,6 +136,12 @@ public sealed interface Query<R> {
     record FindWriteTarget(BucketName name) implements Query<Optional<WriteTarget>> {}
 
     record GetBucket(BucketName name) implements Query<Optional<BucketInfo>> {}
+
+    /** Returns the disk class for a new object. Fails with INVALID_REQUEST if that class has too few disks. */
+    record ChooseClass(BucketId bucket, String storageClass) implements Query<DiskClass> {}
+
+    /** Returns true if all blobs of a version are in the class, and no transition is moving them out of it. */
+    record IsInClass(long version, DiskClass diskClass) implements Query<Boolean> {}
 
     /** Lists all buckets in name order. Unlike {@link ListBuckets}, it includes their documents. */
     record ListBucketDocuments(String after, int limit) implements Query<BucketPage> {}
@@ -395,6 +402,8 @@ public sealed interface Query<R> {
      * @param latest the last blob in the chain of successors, or {@code blob} itself if it has no successor
      * @param coding the scheme of {@code latest}, or empty if it is replicated
      * @param origin the id by which backups know the bytes
+     * @param diskClass the class of {@code latest}
+     * @param transitioned true if a lifecycle transition wants the version on hard disks
      */
     record ScannedSlice(
             SlicePosition position,
@@ -403,7 +412,9 @@ public sealed interface Query<R> {
             long references,
             BlobId latest,
             Optional<Coding> coding,
-            BlobId origin) {}
+            BlobId origin,
+            DiskClass diskClass,
+            boolean transitioned) {}
 
     record SlicePage(List<ScannedSlice> slices, Optional<SlicePosition> next) {}
 
@@ -537,6 +548,12 @@ public sealed interface Query<R> {
      * @param timedOut true if the node is LOST only because it did not respond, so that {@link Command.ReturnNode} applies
      */
     record NodeUsage(NodeInfo node, long copies, long bytes, long leftBehind, boolean timedOut) {
+
+        public static List<NodeUsage> inClass(List<NodeUsage> usages, DiskClass diskClass) {
+            return usages.stream()
+                    .filter(usage -> usage.node().diskClass() == diskClass)
+                    .toList();
+        }
 
         /** Returns the LOST nodes that still have copies, in a set that the caller may change. */
         public static Set<NodeId> lostWithCopies(List<NodeUsage> usages) {

@@ -27,6 +27,9 @@ public record WorkerCursor(String position, Map<String, Long> numbers) {
      */
     public static final String RETURN_WATCH = "return-watch";
 
+    /** The name of the worker that moves the data of transitioned versions. Each transition raises its start number. */
+    public static final String TRANSITION = "transition";
+
     /** The name of the worker that is restarted when the wanted number of copies changes. */
     public static final String POLICY = "policy";
 

@@ -45,6 +45,8 @@ public record BucketInfo(
         IMPORT(16 * 1024),
         /** The mark of a bucket whose keys never start with a slash. It is set only when the bucket is created. */
         NO_LEADING_SLASHES(16),
+        /** The class of the disks that receive new objects. */
+        DISK_CLASS(1024),
         /** Reserved for future kinds of documents. */
         OTHER(64 * 1024);
 

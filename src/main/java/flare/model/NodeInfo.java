@@ -12,7 +12,20 @@ import java.util.UUID;
  * @param incarnation the highest start count that the node has reported. If the node later reports a lower count, its
  *     disk was restored to an earlier state.
  */
-public record NodeInfo(NodeId id, UUID uuid, URI url, String zone, double weight, long incarnation, NodeState state) {
+public record NodeInfo(
+        NodeId id,
+        UUID uuid,
+        URI url,
+        String zone,
+        double weight,
+        long incarnation,
+        NodeState state,
+        DiskClass diskClass) {
+
+    /** Creates a node of the default class. */
+    public NodeInfo(NodeId id, UUID uuid, URI url, String zone, double weight, long incarnation, NodeState state) {
+        this(id, uuid, url, zone, weight, incarnation, state, DiskClass.DEFAULT);
+    }
 
     public NodeInfo {
         Objects.requireNonNull(uuid);

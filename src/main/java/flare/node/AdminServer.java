@@ -226,6 +226,7 @@ final class AdminServer {
                             api.admin().identity().ldap().directory(),
                             api.sessions(),
                             cluster,
+                            () -> api.redundancy().get().cluster().declared().isPresent(),
                             api.objectPort()));
             Duration limit = settings.node().shutdownLimit();
             shutdown.add("console", () -> Await.stopped(created.stop(limit), limit.plus(limit)));

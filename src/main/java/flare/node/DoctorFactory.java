@@ -9,6 +9,7 @@ import flare.admin.doctor.CheckedDirectory;
 import flare.admin.doctor.CodingCheck;
 import flare.admin.doctor.DataNodeReport;
 import flare.admin.doctor.DiskCheck;
+import flare.admin.doctor.DiskClassCheck;
 import flare.admin.doctor.Doctor;
 import flare.admin.doctor.EncryptionKeyCheck;
 import flare.admin.doctor.HistoryCheck;
@@ -163,6 +164,10 @@ final class DoctorFactory {
                         data,
                         () -> removedNodes(services.metadata(), settings.raft().readTimeout()))
                 .ifPresent(checks::add);
+        checks.add(DiskClassCheck.create(
+                () -> data.listedDisks().stream().map(DoctorFactory::listedDisk).toList(),
+                settings.node()::classOf,
+                system.dispatchers().lookup(DispatcherSelector.blocking())));
         checks.add(new RaftCheck(
                 services.metadata(),
                 settings.raft().bootstrapsAlone(),

@@ -135,11 +135,15 @@ final class OutdatedBackups {
     }
 
     private boolean isRecoding() {
-        Query.WorkerState worker = metadata.readLocal(new Query.GetWorker(WorkerCursor.RECODE));
-        RecodeProgress progress = RecodeProgress.of(worker, Optional.empty());
-        return !worker.paused()
-                && progress.phase() != RecodeProgress.Phase.DONE
-                && progress.obstacle() == RecodeProgress.Obstacle.NONE;
+        Query.WorkerState recode = metadata.readLocal(new Query.GetWorker(WorkerCursor.RECODE));
+        RecodeProgress moves = new RecodeProgress(
+                metadata.readLocal(new Query.GetWorker(WorkerCursor.TRANSITION)).cursor());
+        return (recode.started() != 0 && !recode.paused() && isWorking(RecodeProgress.of(recode, Optional.empty())))
+                || (moves.run() != 0 && isWorking(moves));
+    }
+
+    private static boolean isWorking(RecodeProgress progress) {
+        return progress.phase() != RecodeProgress.Phase.DONE && progress.obstacle() == RecodeProgress.Obstacle.NONE;
     }
 
     /** Returns false if a backup has failed. */

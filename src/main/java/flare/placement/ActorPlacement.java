@@ -1,6 +1,7 @@
 package flare.placement;
 
 import flare.model.ChunkId;
+import flare.model.DiskClass;
 import flare.model.Fault;
 import flare.model.FlareException;
 import flare.model.NodeId;
@@ -28,10 +29,23 @@ public final class ActorPlacement implements Placement {
     /** The executor for replies. Without it, each reply would wake a thread of the JVM's common pool. */
     private final Executor dispatcher;
 
+    private final DiskClass diskClass;
+
     public ActorPlacement(ActorRef<PlacementActor.Command> actor, ActorSystem<?> system) {
+        this(actor, system.scheduler(), system.executionContext(), DiskClass.DEFAULT);
+    }
+
+    private ActorPlacement(
+            ActorRef<PlacementActor.Command> actor, Scheduler scheduler, Executor dispatcher, DiskClass diskClass) {
         this.actor = actor;
-        this.scheduler = system.scheduler();
-        this.dispatcher = system.executionContext();
+        this.scheduler = scheduler;
+        this.dispatcher = dispatcher;
+        this.diskClass = diskClass;
+    }
+
+    @Override
+    public Placement in(DiskClass other) {
+        return other == diskClass ? this : new ActorPlacement(actor, scheduler, dispatcher, other);
     }
 
     @Override
@@ -52,8 +66,12 @@ public final class ActorPlacement implements Placement {
         return ask(replyTo -> new PlacementActor.CountSlots(zoneLimit, replyTo));
     }
 
-    private <R> CompletionStage<R> ask(Function<ActorRef<R>, PlacementActor.Command> request) {
-        return AskPattern.ask(actor, request, ASK_TIMEOUT, scheduler)
+    private <R> CompletionStage<R> ask(Function<ActorRef<R>, PlacementActor.Request> request) {
+        return AskPattern.<PlacementActor.Command, R>ask(
+                        actor,
+                        replyTo -> new PlacementActor.InClass(diskClass, request.apply(replyTo)),
+                        ASK_TIMEOUT,
+                        scheduler)
                 .handleAsync(
                         (reply, failure) -> {
                             if (reply == null) {

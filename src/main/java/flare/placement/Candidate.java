@@ -1,5 +1,6 @@
 package flare.placement;
 
+import flare.model.DiskClass;
 import flare.model.NodeId;
 
 /**
@@ -8,11 +9,12 @@ import flare.model.NodeId;
  * @param disk an id that is equal for the nodes on one physical disk, or empty if the disk is unknown
  * @param stopping true if the node is unusable only because its process has announced its stop
  */
-public record Candidate(NodeId node, String zone, String disk, double weight, boolean usable, boolean stopping) {
+public record Candidate(
+        NodeId node, String zone, String disk, double weight, boolean usable, boolean stopping, DiskClass diskClass) {
 
     /** Creates a running node on an unknown disk. This constructor is public API (docs/embedding.md). */
     public Candidate(NodeId node, String zone, double weight, boolean usable) {
-        this(node, zone, "", weight, usable, false);
+        this(node, zone, "", weight, usable, false, DiskClass.DEFAULT);
     }
 
     /** A node on an unknown disk is assumed to have that disk to itself. */
@@ -21,6 +23,6 @@ public record Candidate(NodeId node, String zone, String disk, double weight, bo
     }
 
     Candidate usableIfStopping() {
-        return new Candidate(node, zone, disk, weight, usable || stopping, false);
+        return new Candidate(node, zone, disk, weight, usable || stopping, false, diskClass);
     }
 }

@@ -1,12 +1,16 @@
 package flare.placement;
 
 import flare.model.ChunkId;
+import flare.model.DiskClass;
 import flare.model.NodeId;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 
 /** Chooses the data nodes for the copies of a chunk and for the shards of a stripe. */
 public interface Placement {
+
+    /** Returns the placement that chooses among the nodes of a class. Without this call, it is the default class. */
+    Placement in(DiskClass diskClass);
 
     /**
      * Returns up to {@code copies} distinct usable nodes that are not excluded, in distinct zones where possible. If

@@ -60,7 +60,8 @@ public final class RebalancePlan {
         // A chunk's target nodes must not depend on which nodes are currently healthy.
         this.targets = new PlacementMap(fills.stream()
                 .map(Fill::candidate)
-                .map(node -> new Candidate(node.node(), node.zone(), node.disk(), node.weight(), true, false))
+                .map(node -> new Candidate(
+                        node.node(), node.zone(), node.disk(), node.weight(), true, false, node.diskClass()))
                 .toList());
         double weights =
                 fills.stream().mapToDouble(fill -> fill.candidate().weight()).sum();

@@ -30,6 +30,7 @@ final class ConditionalSettings {
             "cors", DocumentKind.CORS,
             "requestPayment", DocumentKind.REQUEST_PAYMENT,
             "encryption", DocumentKind.ENCRYPTION,
+            "flare-class", DocumentKind.DISK_CLASS,
             "website", DocumentKind.WEBSITE);
 
     private static final Map<String, Kind> OTHERS = Map.of(

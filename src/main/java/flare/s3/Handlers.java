@@ -290,6 +290,9 @@ final class Handlers {
             case GET_FEED -> feed.getConfig(bucket);
             case PUT_FEED -> feed.putConfig(bucket, request);
             case DELETE_FEED -> feed.deleteConfig(bucket);
+            case GET_CLASS -> configs.diskClass(bucket);
+            case PUT_CLASS -> configs.setDiskClass(bucket, request);
+            case DELETE_CLASS -> buckets.deleteDocument(bucket, DocumentKind.DISK_CLASS);
             case GET_IMPORT -> configs.importMark(bucket);
             case PUT_IMPORT -> configs.setImportMark(bucket, request);
             case DELETE_IMPORT -> buckets.deleteDocument(bucket, DocumentKind.IMPORT);

@@ -35,8 +35,8 @@ public final class AccessLog implements Consumer<FinishedRequest> {
 
     /** The parameters that are shown without their values. Any other name may itself be a misplaced secret. */
     private static final Set<String> KNOWN = words("""
-            abac accelerate acl analytics annotation attributes changes cors delete encryption flare-feed flare-import
-            flare-replica intelligent-tiering inventory legal-hold lifecycle location logging metadataConfiguration
+            abac accelerate acl analytics annotation attributes changes cors delete encryption flare-class flare-feed
+            flare-import flare-replica intelligent-tiering inventory legal-hold lifecycle location logging metadataConfiguration
             metadataTable metrics notification object-lock ownershipControls policy policyStatus publicAccessBlock
             renameObject replication requestPayment restore retention select session tagging torrent uploads versioning
             versions website

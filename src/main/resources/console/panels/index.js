@@ -2,6 +2,7 @@ import { has, me } from '../api.js';
 import { RulesPanel } from '../parts/rules-panel.js';
 import { Acl } from './acl.js';
 import { Cors } from './cors.js';
+import { DiskClass } from './disk-class.js';
 import { Encryption } from './encryption.js';
 import { Feed } from './feed.js';
 import { Lifecycle } from './lifecycle.js';
@@ -26,6 +27,7 @@ export const createPanels = () =>
     has('encryption') && new Encryption(),
     me().administrator && !me().viewOnly && new QuotaPanel(),
     me().administrator && !me().viewOnly && new PrefixesPanel(),
+    has('flare-class') && me().administrator && !me().viewOnly && new DiskClass(),
     has('policies') && new PermissionsPanel(),
     has('public-access') && new PublicAccess(),
     has('notifications') && new RulesPanel(NOTIFICATIONS),

@@ -129,6 +129,7 @@ class CodingChangeTest {
                 0,
                 "v" + id,
                 null,
+                null,
                 null);
     }
 }

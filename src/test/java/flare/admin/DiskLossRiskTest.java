@@ -63,6 +63,7 @@ class DiskLossRiskTest {
                 0,
                 parts[1],
                 parts.length > 2 ? parts[2] : null,
+                null,
                 null);
     }
 }

@@ -58,7 +58,27 @@ class RebuildReportTest {
     private Optional<RebuildStatus> report(
             Optional<RebuildProgress> stored, String state, long missingShards, long secondsLater) {
         NodeStatus node = new NodeStatus(
-                1, "u", "http://a", "", 1, state, false, false, null, null, null, 4, 400, 0, 0, 0, 0, null, null, null);
+                1,
+                "u",
+                "http://a",
+                "",
+                1,
+                state,
+                false,
+                false,
+                null,
+                null,
+                null,
+                4,
+                400,
+                0,
+                0,
+                0,
+                0,
+                null,
+                null,
+                null,
+                null);
         return RebuildReport.of(stored, List.of(node), missingShards, stalled, Instant.ofEpochSecond(secondsLater));
     }
 }

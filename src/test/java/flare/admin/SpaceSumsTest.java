@@ -39,6 +39,7 @@ class SpaceSumsTest {
                 2,
                 volume,
                 null,
+                null,
                 null);
     }
 

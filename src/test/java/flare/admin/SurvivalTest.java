@@ -358,7 +358,8 @@ class SurvivalTest {
                 0,
                 volume,
                 path,
-                failedAt);
+                failedAt,
+                null);
     }
 
     private static List<Peer> voters(int... disks) {

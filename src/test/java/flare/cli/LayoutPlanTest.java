@@ -106,6 +106,7 @@ class LayoutPlanTest {
                 0,
                 volume,
                 directory,
+                null,
                 null);
         nodes.add(node);
         return node;
@@ -131,6 +132,7 @@ class LayoutPlanTest {
                 List.of(),
                 null,
                 null,
+                List.of(),
                 List.of(),
                 List.of());
     }

@@ -16,6 +16,7 @@ import flare.model.BucketRef;
 import flare.model.ByteRange;
 import flare.model.ByteSize;
 import flare.model.ChunkId;
+import flare.model.DiskClass;
 import flare.model.Fault;
 import flare.model.FlareException;
 import flare.model.NodeId;
@@ -189,7 +190,7 @@ public final class ObjectFixture implements AutoCloseable {
                 new CurrentPlacement(),
                 new Nodes(),
                 unresponsive::contains,
-                reportedFull::size,
+                _ -> reportedFull.size(),
                 slowReadNodes,
                 slowWriteNodes,
                 settings,
@@ -258,6 +259,11 @@ public final class ObjectFixture implements AutoCloseable {
 
     /** Delegates to {@link #placement}, which a test may replace at any time. */
     private final class CurrentPlacement implements Placement {
+        @Override
+        public Placement in(DiskClass diskClass) {
+            return this;
+        }
+
         @Override
         public CompletionStage<List<NodeId>> place(ChunkId chunk, int copies, ExcludedNodes excluded) {
             return placement.place(chunk, copies, excluded);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import flare.background.repair.World;
 import flare.background.repair.recode.RecodeConditions;
+import flare.background.repair.recode.RecodeJob;
 import flare.background.repair.recode.RecodeWorker;
 import flare.background.worker.BlockingMetadata;
 import flare.data.DataNode.DiskState;
@@ -101,6 +102,7 @@ abstract class RecodeFixture {
                 new RecodeConditions(metadata, this::views, () -> repaired, World.SETTINGS, () -> nowNanos);
         return new RecodeWorker(
                 metadata,
+                RecodeJob.RECODE,
                 new RecodeWorker.Services(
                         (request, cluster, rate, term) ->
                                 rewriter.rewrite(request, cluster, Math.min(rate, maxBytesPerSecond), term),

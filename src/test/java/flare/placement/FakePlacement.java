@@ -3,6 +3,7 @@ package flare.placement;
 import flare.config.PlacementSettings.Strategy;
 import flare.model.BlobId;
 import flare.model.ChunkId;
+import flare.model.DiskClass;
 import flare.model.NodeId;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -12,6 +13,11 @@ import java.util.function.Supplier;
 /** A placement that tests can write as a lambda. It places shards like copies, and ignores the zone limit. */
 @FunctionalInterface
 public interface FakePlacement extends Placement {
+
+    @Override
+    default Placement in(DiskClass diskClass) {
+        return this;
+    }
 
     @Override
     default CompletionStage<List<NodeId>> placeStripe(ChunkId first, int count, int zoneLimit, ExcludedNodes excluded) {
@@ -27,6 +33,11 @@ public interface FakePlacement extends Placement {
     /** Returns the real {@code consistent-hash} placement over the current candidates, without an actor. */
     static Placement over(Supplier<List<Candidate>> candidates) {
         return new Placement() {
+            @Override
+            public Placement in(DiskClass diskClass) {
+                return this;
+            }
+
             @Override
             public CompletionStage<List<NodeId>> place(ChunkId chunk, int copies, ExcludedNodes excluded) {
                 return CompletableFuture.completedStage(Rendezvous.choose(

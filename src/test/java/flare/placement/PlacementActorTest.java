@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import flare.config.PlacementSettings.Strategy;
 import flare.model.BlobId;
 import flare.model.ChunkId;
+import flare.model.DiskClass;
 import flare.model.NodeId;
 import java.util.HashMap;
 import java.util.List;
@@ -13,6 +14,7 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.testkit.typed.javadsl.BehaviorTestKit;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestInbox;
@@ -34,10 +36,18 @@ class PlacementActorTest {
                 new PlacementActor.Place(chunk(0), 1, ExcludedNodes.NONE, inbox.getRef()),
                 new PlacementActor.PlaceStripe(chunk(0), 3, 1, ExcludedNodes.NONE, inbox.getRef()),
                 new PlacementActor.CountSlots(1, TestInbox.<Integer>create().getRef()),
+                new PlacementActor.InClass(
+                        DiskClass.HDD,
+                        new PlacementActor.CountSlots(
+                                1, TestInbox.<Integer>create().getRef())),
                 new PlacementActor.CandidatesChanged(List.of()),
                 new PlacementActor.StrategyChanged(Strategy.ROUND_ROBIN));
-        assertThat(one.stream().map(Object::getClass))
-                .containsExactlyInAnyOrder(PlacementActor.Command.class.getPermittedSubclasses());
+        assertThat(one.stream().<Class<?>>map(Object::getClass))
+                .containsExactlyInAnyOrderElementsOf(
+                        Stream.of(PlacementActor.Command.class, PlacementActor.Request.class)
+                                .<Class<?>>flatMap(type -> Stream.of(type.getPermittedSubclasses()))
+                                .filter(Class::isRecord)
+                                .toList());
         one.forEach(actor::run);
     }
 
@@ -60,7 +70,7 @@ class PlacementActorTest {
 
     @Test
     void usesAStoppingNodeOnlyForAStripeThatNeedsIt() {
-        know(usable(1, "a"), usable(2, "b"), new Candidate(new NodeId(3), "c", "", 1, false, true));
+        know(usable(1, "a"), usable(2, "b"), new Candidate(new NodeId(3), "c", "", 1, false, true, DiskClass.DEFAULT));
         TestInbox<Integer> slots = TestInbox.create();
         actor.run(new PlacementActor.CountSlots(1, slots.getRef()));
         slots.expectMessage(2);

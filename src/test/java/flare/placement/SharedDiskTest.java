@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import flare.config.PlacementSettings.Strategy;
 import flare.model.ChunkId;
+import flare.model.DiskClass;
 import flare.model.NodeId;
 import flare.model.layout.ChunkRecord;
 import java.util.ArrayList;
@@ -21,7 +22,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 class SharedDiskTest {
 
     static final List<Candidate> LAYOUT = IntStream.rangeClosed(1, 9)
-            .mapToObj(node -> new Candidate(new NodeId(node), "", "disk-" + (node - 1) / 3, 1, true, false))
+            .mapToObj(node ->
+                    new Candidate(new NodeId(node), "", "disk-" + (node - 1) / 3, 1, true, false, DiskClass.DEFAULT))
             .toList();
 
     private static final PlacementRequest THREE_COPIES = PlacementRequest.of(3, ExcludedNodes.NONE);

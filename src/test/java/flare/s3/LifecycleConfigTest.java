@@ -241,15 +241,32 @@ class LifecycleConfigTest {
     }
 
     @Test
-    void rejectsDuplicateOrLongIdsUnknownStatusAndTransitions() throws IOException {
+    void rejectsDuplicateOrLongIdsAndUnknownStatus() throws IOException {
         assertError(put(rule("a", ALL, DAYS) + rule("a", ALL, DAYS)), 400, "InvalidArgument");
         assertError(put(rule("a".repeat(256), ALL, DAYS)), 400, "InvalidArgument");
         assertError(put(rule("a", ALL, DAYS).replace("Enabled", "enabled")), 400, "MalformedXML");
         assertError(put(""), 400, "MalformedXML");
-        HttpResponse<String> transition =
-                put(rule("a", ALL, "<Transition><Days>1</Days><StorageClass>GLACIER</StorageClass></Transition>"));
-        assertError(transition, 501, "NotImplemented");
-        assertThat(transition.body()).contains("all storage classes are stored the same way");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "<Days>1</Days> | GLACIER | 501 | not enabled in flare.s3.storage-classes",
+                "<Days>1</Days> | WARM-TIER | 501 | no remote tiers",
+                "<Days>3</Days> | STANDARD_IA | 400 | must come before",
+                "<Days>-1</Days> | STANDARD_IA | 400 | between 0 and",
+                "<Date>2027-01-01T01:00:00Z</Date> | STANDARD_IA | 400 | midnight",
+                "<Days>1</Days><Date>2027-01-01</Date> | STANDARD_IA | 400 | either Days or Date"
+            })
+    void namesTheReasonForRejectingATransition(String when, String storageClass, int status, String reason)
+            throws IOException {
+        HttpResponse<String> response = put(rule(
+                "a",
+                ALL,
+                DAYS + "<Transition>" + when + "<StorageClass>" + storageClass + "</StorageClass></Transition>"));
+        assertThat(response.statusCode()).isEqualTo(status);
+        assertThat(response.body()).contains(reason);
     }
 
     private static String noncurrent(String elements) {

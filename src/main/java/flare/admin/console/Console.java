@@ -32,6 +32,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -85,6 +86,7 @@ public final class Console {
             Optional<LdapDirectory> directory,
             SessionIssuer sessions,
             Supplier<UUID> cluster,
+            BooleanSupplier hasDiskClasses,
             int boundPort) {}
 
     private final ActorSystem<?> system;
@@ -287,6 +289,8 @@ public final class Console {
                         BuildInfo.version(),
                         settings.http().publicUrl().map(URI::toString).orElse(null),
                         Stream.concat(BucketFeatures.supported().stream(), CONSOLE_FEATURES.stream())
+                                .filter(feature -> !feature.equals("flare-class")
+                                        || server.hasDiskClasses().getAsBoolean())
                                 .toList(),
                         server.cluster().get().toString()));
     }

@@ -75,7 +75,7 @@ final class AwsJson {
             "WebsiteConfiguration.RoutingRule");
 
     /**
-     * A response header that the AWS CLI prints with lifecycle rules. It affects only transitions, which Flare lacks.
+     * A response header that the AWS CLI prints with lifecycle rules. It is not part of the document.
      */
     private static final String MINIMUM_SIZE_HEADER = "TransitionDefaultMinimumObjectSize";
 

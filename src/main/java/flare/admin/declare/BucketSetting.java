@@ -20,6 +20,7 @@ import java.util.stream.Stream;
 public enum BucketSetting {
     VERSIONING("on or off"),
     ENCRYPTION("on, kms, kms:KEY or none"),
+    CLASS("ssd, hdd or none"),
     LIFECYCLE("a number of days such as 30d, a FILE with rules, or none"),
     OBJECT_LOCK("on, governance:30d, compliance:1y, or no-default"),
     POLICY("a FILE or none"),
@@ -61,6 +62,7 @@ public enum BucketSetting {
     public String subresource() {
         return switch (this) {
             case TAGS -> "tagging";
+            case CLASS -> "flare-class";
             case CHANGES -> "flare-feed";
             case NOTIFICATIONS -> "notification";
             case OWNERSHIP -> "ownershipControls";
@@ -104,6 +106,7 @@ public enum BucketSetting {
         return switch (this) {
             case VERSIONING -> versioning(value);
             case ENCRYPTION -> encryption(value);
+            case CLASS -> diskClass(value);
             case LIFECYCLE -> lifecycle(value);
             case OBJECT_LOCK -> lock(value);
             case POLICY -> value;
@@ -130,6 +133,7 @@ public enum BucketSetting {
             case ENCRYPTION -> summarizeEncryption(s3Document);
             case LIFECYCLE -> rules(s3Document, "Rule");
             case OBJECT_LOCK -> summarizeLock(s3Document);
+            case CLASS -> firstValue(s3Document, "Class", "?");
             case POLICY -> "set";
             case CORS -> rules(s3Document, "CORSRule");
             case TAGS -> summarizeTags(s3Document);
@@ -175,6 +179,13 @@ public enum BucketSetting {
         return firstValue(document, "SSEAlgorithm", "?")
                 + (key.isEmpty() ? "" : " with the key " + key)
                 + (blocksCustomerKeys ? " (SSE-C is blocked)" : "");
+    }
+
+    private static String diskClass(String value) {
+        if (!value.matches("(?i)ssd|hdd")) {
+            throw new IllegalArgumentException();
+        }
+        return "<DiskClassConfiguration><Class>" + value + "</Class></DiskClassConfiguration>";
     }
 
     private static String lifecycle(String value) {

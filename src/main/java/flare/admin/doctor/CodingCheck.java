@@ -3,6 +3,7 @@ package flare.admin.doctor;
 import flare.data.health.NodeView;
 import flare.metadata.Metadata;
 import flare.metadata.Query;
+import flare.model.DiskClass;
 import flare.model.layout.Coding;
 import flare.model.layout.CodingPolicy;
 import flare.model.layout.FailureDomain;
@@ -31,7 +32,8 @@ public final class CodingCheck {
                                                 .orElse(CodingPolicy.OFF),
                                         stripes,
                                         nodes.get().stream()
-                                                .filter(NodeView::usable)
+                                                .filter(view -> view.usable()
+                                                        && view.node().diskClass() == DiskClass.DEFAULT)
                                                 .toList())));
     }
 

@@ -7,6 +7,7 @@ import java.math.MathContext;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -42,11 +43,17 @@ public final class WeightsCheck implements Check {
 
     @Override
     public CompletionStage<List<Finding>> run() {
-        return copies.get().thenApply(this::findings);
+        return copies.get()
+                .thenApply(wanted -> nodes.get().stream()
+                        .collect(Collectors.groupingBy(
+                                view -> view.node().diskClass(), TreeMap::new, Collectors.toList()))
+                        .values()
+                        .stream()
+                        .flatMap(sameClass -> findings(wanted, sameClass).stream())
+                        .toList());
     }
 
-    private List<Finding> findings(int wantedCopies) {
-        List<NodeView> all = nodes.get();
+    private List<Finding> findings(int wantedCopies, List<NodeView> all) {
         // The nodes of a grown store's first directory are about to be removed, and need no weights.
         List<NodeView> known = all.stream()
                 .filter(view -> !view.isInsideListedDisk(all))

@@ -1,6 +1,9 @@
 package flare.admin.json;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
+import flare.model.DiskClass;
 import java.net.URI;
+import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -21,6 +24,7 @@ import org.jspecify.annotations.Nullable;
  * @param volume the id of the file system, which is equal for nodes that share one; empty if unknown
  * @param directory the node's path in {@code flare.disks}; null if it is not listed there or has not responded yet
  * @param failedAt the time at which this process saw the node fail, in ISO 8601, or null
+ * @param diskClass ssd or hdd if the disk is declared as such, and null in the default class
  */
 public record NodeStatus(
         int id,
@@ -42,7 +46,15 @@ public record NodeStatus(
         long trashBytes,
         @Nullable String volume,
         @Nullable String directory,
-        @Nullable String failedAt) {
+        @Nullable String failedAt,
+        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String diskClass) {
+
+    public static List<NodeStatus> inClass(List<NodeStatus> nodes, DiskClass wanted) {
+        return nodes.stream()
+                .filter(node ->
+                        wanted == (node.diskClass == null ? DiskClass.DEFAULT : DiskClass.parse(node.diskClass)))
+                .toList();
+    }
 
     /** Returns true if both nodes are known to be on the same disk. */
     public boolean sharesDiskWith(NodeStatus other) {

@@ -3,6 +3,7 @@ package flare.admin.json;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import flare.admin.json.history.HistoryTotals;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @param obstacles the reasons why this process cannot store objects: those of {@code GET /health/ready}, and a full
  *     metadata disk
  * @param warnings risks that do not yet prevent service, each with its remedy
+ * @param classes the disk classes, or an empty list if the store has none
  */
 public record Status(
         String version,
@@ -42,7 +44,8 @@ public record Status(
         @Nullable CertificateStatus certificate,
         @Nullable String problem,
         List<String> obstacles,
-        List<String> warnings) {
+        List<String> warnings,
+        @JsonInclude(JsonInclude.Include.NON_EMPTY) List<ClassStatus> classes) {
 
     public Status {
         nodes = List.copyOf(nodes);
@@ -50,6 +53,7 @@ public record Status(
         nodesWithVoters = List.copyOf(nodesWithVoters);
         obstacles = List.copyOf(obstacles);
         warnings = List.copyOf(warnings);
+        classes = List.copyOf(Objects.requireNonNullElse(classes, List.of()));
     }
 
     public static Status withoutMetadata(
@@ -78,6 +82,7 @@ public record Status(
                 certificate,
                 problem,
                 obstacles,
+                List.of(),
                 List.of());
     }
 

@@ -13,6 +13,7 @@ import flare.model.FlareException;
 import flare.model.ObjectKey;
 import flare.model.lifecycle.LifecycleDays;
 import flare.telemetry.audit.AuditApi;
+import flare.telemetry.audit.AuditEntry;
 import flare.telemetry.audit.AuditField;
 import flare.telemetry.audit.AuditLog;
 import java.time.Duration;
@@ -304,6 +305,10 @@ final class LifecycleWorker implements Worker {
 
     private void recordExpired(Pass current, Query.DueVersion version) {
         Command.Expiry expiry = version.expiry();
+        if (expiry.storageClass().isPresent()) {
+            recordTransition(current, version, expiry.storageClass().get());
+            return;
+        }
         Kind kind = version.deleteMarker() ? Kind.MARKER : expiry.successor() == 0 ? Kind.OBJECT : Kind.NONCURRENT;
         recordExpired(current, kind, expiry.key(), version.id().toString(), version.rule());
     }
@@ -312,16 +317,32 @@ final class LifecycleWorker implements Worker {
         expired++;
         counts.merge(kind, 1L, Long::sum);
         metrics.expired(kind);
-        audit.begin(AuditApi.LIFECYCLE)
-                .set(AuditField.OPERATION, kind.auditOperation)
+        AuditField field = kind == Kind.UPLOAD ? AuditField.UPLOAD_ID : AuditField.VERSION_ID;
+        beginAudit(current, kind.auditOperation, key, rule).set(field, version).finish();
+        log(current, "expired " + kind.label, key, version, rule);
+    }
+
+    private void recordTransition(Pass current, Query.DueVersion version, String storageClass) {
+        expired++;
+        ObjectKey key = version.expiry().key();
+        beginAudit(current, "TransitionObject", key, version.rule())
+                .set(AuditField.VERSION_ID, version.id().toString())
+                .finish();
+        log(current, "transitioned to " + storageClass, key, version.id().toString(), version.rule());
+    }
+
+    private AuditEntry beginAudit(Pass current, String operation, ObjectKey key, String rule) {
+        return audit.begin(AuditApi.LIFECYCLE)
+                .set(AuditField.OPERATION, operation)
                 .set(AuditField.BUCKET, current.bucket.name().value())
                 .set(AuditField.KEY, key.text())
-                .set(kind == Kind.UPLOAD ? AuditField.UPLOAD_ID : AuditField.VERSION_ID, version)
-                .set(AuditField.RULE, rule)
-                .finish();
+                .set(AuditField.RULE, rule);
+    }
+
+    private static void log(Pass current, String action, ObjectKey key, String version, String rule) {
         EXPIRED.info(
-                "expired {} {}/{} version={} rule={}",
-                kind.label,
+                "{} {}/{} version={} rule={}",
+                action,
                 current.bucket.name(),
                 printable(key.text()),
                 version,

@@ -28,11 +28,13 @@ import flare.background.repair.heal.RebuildTracker;
 import flare.background.repair.heal.ReturnWatch;
 import flare.background.repair.heal.ZoneCheckWorker;
 import flare.background.repair.nodes.AutoCodingWorker;
+import flare.background.repair.nodes.ClassCodingWorker;
 import flare.background.repair.nodes.DiskReplacements;
 import flare.background.repair.nodes.NodeAdmission;
 import flare.background.repair.nodes.NodeSync;
 import flare.background.repair.nodes.NodeWatch;
 import flare.background.repair.recode.RecodeConditions;
+import flare.background.repair.recode.RecodeJob;
 import flare.background.repair.recode.RecodeWorker;
 import flare.background.worker.BlockingMetadata;
 import flare.background.worker.Coordinator;
@@ -360,8 +362,10 @@ public final class Repair {
                         RepairControl.REPAIR_PAUSE),
                 new PolicyWorker(metadata, settings.interval(), settings.batch(), term),
                 new ZoneCheckWorker(metadata, settings, nanoTime, term),
-                recode(term),
+                recode(RecodeJob.RECODE, term),
+                recode(RecodeJob.TRANSITION, term),
                 new AutoCodingWorker(metadata, dependencies.nodeMap()::find, settings, nanoTime, term),
+                new ClassCodingWorker(metadata, dependencies.nodeMap()::find, settings, nanoTime, term),
                 new SpaceWorker(metadata, settings.batch(), settings.interval(), term),
                 scrub.worker(metadata, term),
                 new RestartCheck(
@@ -374,7 +378,7 @@ public final class Repair {
                         term));
     }
 
-    private Worker recode(long term) {
+    private Worker recode(RecodeJob job, long term) {
         LongSupplier repaired = () -> board.reports().stream()
                 .filter(report -> report.worker().equals(HealWorker.NAME))
                 .mapToLong(Progress::done)
@@ -383,6 +387,7 @@ public final class Repair {
                 new RecodeConditions(metadata, dependencies.nodeMap()::nodes, repaired, settings, nanoTime);
         return new RecodeWorker(
                 metadata,
+                job,
                 new RecodeWorker.Services(dependencies.rewriter(), conditions, dependencies.metadata()::referents),
                 settings,
                 nanoTime,

@@ -1,6 +1,7 @@
 package flare.data.health;
 
 import flare.data.DataNode.DiskState;
+import flare.model.DiskClass;
 import flare.model.NodeId;
 import flare.model.NodeState;
 import java.time.Instant;
@@ -37,9 +38,10 @@ public final class NodeMap {
         return views.stream().filter(view -> view.node().id().equals(node)).findFirst();
     }
 
-    /** Returns the number of nodes that are ACTIVE, respond to probes and report a full disk. */
-    public int fullNodes() {
+    /** Returns the number of nodes of a class that are ACTIVE, respond to probes and report a full disk. */
+    public int fullNodes(DiskClass diskClass) {
         return (int) views.stream()
+                .filter(view -> view.node().diskClass() == diskClass)
                 .filter(view -> view.node().state() == NodeState.ACTIVE)
                 .filter(view -> view.responding() && view.disk() == DiskState.FULL)
                 .count();

@@ -79,6 +79,6 @@ public record NodeView(
 
     Candidate candidate() {
         boolean stopping = node.state() == NodeState.ACTIVE && disk == DiskState.OK && reason.equals(Prober.STOPPING);
-        return new Candidate(node.id(), node.zone(), space.disk(), node.weight(), usable(), stopping);
+        return new Candidate(node.id(), node.zone(), space.disk(), node.weight(), usable(), stopping, node.diskClass());
     }
 }

@@ -11,6 +11,7 @@ import flare.data.DataNode.NodeHealth;
 import flare.data.DataNode.Slot;
 import flare.model.BlobId;
 import flare.model.ChunkId;
+import flare.model.DiskClass;
 import flare.telemetry.SyncTimes;
 import java.util.ArrayList;
 import java.util.HexFormat;
@@ -91,6 +92,7 @@ final class NodeWire {
         if (!health.slot().equals(Slot.NONE)) {
             var replaces = json.put("directory", health.slot().directory()).putArray("replaces");
             health.slot().replaces().forEach(node -> replaces.add(node.toString()));
+            health.slot().diskClass().ifDeclared().ifPresent(kind -> json.put("class", kind.name()));
         }
         return json.put("incarnation", health.incarnation())
                 .put("process", health.process().toString())
@@ -130,7 +132,10 @@ final class NodeWire {
                 number(json, "trashBytes"),
                 json.path("volume").asText(""),
                 json.path("packsReady").asBoolean(),
-                new Slot(json.path("directory").asText(""), replaces));
+                new Slot(
+                        json.path("directory").asText(""),
+                        replaces,
+                        DiskClass.ofField(json.path("class").asText(""))));
     }
 
     static String syncs(SyncTimes times) {

@@ -42,7 +42,9 @@ final class BucketSpecs {
                     .since(FeatureLevel.PREFIXES),
             CommandSpec.of(Command.SetDocument.class, Operation::getSetDocument)
                     .checked(set -> set.document().ifPresent(document -> check(set.kind(), document)))
-                    .since(set -> PolicyLevel.of(set.document().filter(document -> set.kind() == DocumentKind.POLICY))),
+                    .since(set -> set.kind() == DocumentKind.DISK_CLASS
+                            ? FeatureLevel.DISK_CLASSES
+                            : PolicyLevel.of(set.document().filter(document -> set.kind() == DocumentKind.POLICY))),
             CommandSpec.of(Command.Conditional.class, Operation::getConditional, BucketSpecs::write, BucketSpecs::read)
                     .checked(conditional ->
                             CommandSpecs.of(conditional.command()).check(conditional.command()))

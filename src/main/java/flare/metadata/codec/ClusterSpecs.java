@@ -4,6 +4,7 @@ import flare.config.ObjectSettings;
 import flare.config.PlacementSettings.Strategy;
 import flare.metadata.ClusterSettings;
 import flare.metadata.Command;
+import flare.metadata.FeatureLevel;
 import flare.metadata.codec.CommandSpec.Trait;
 import flare.metadata.wire.Operation;
 import flare.model.TimeGaps;
@@ -24,7 +25,9 @@ final class ClusterSpecs {
             CommandSpec.of(Command.ConfirmTime.class, Operation::getConfirmTime).since(TimeGaps.FEATURE_LEVEL),
             CommandSpec.of(Command.SetClusterSettings.class, Operation::getSetClusterSettings)
                     .checked(ClusterSpecs::check),
-            CommandSpec.of(Command.SetCoding.class, Operation::getSetCoding));
+            CommandSpec.of(Command.SetCoding.class, Operation::getSetCoding),
+            CommandSpec.of(Command.SetClassCoding.class, Operation::getSetClassCoding)
+                    .since(FeatureLevel.DISK_CLASSES));
 
     private ClusterSpecs() {}
 

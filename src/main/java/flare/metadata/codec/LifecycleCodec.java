@@ -2,11 +2,13 @@ package flare.metadata.codec;
 
 import flare.metadata.wire.LifecycleRuleValue;
 import flare.metadata.wire.LifecycleValue;
+import flare.metadata.wire.TransitionValue;
 import flare.model.lifecycle.LifecycleRule;
 import flare.model.lifecycle.LifecycleRule.Expiration;
 import flare.model.lifecycle.LifecycleRule.Filter;
 import flare.model.lifecycle.LifecycleRule.Form;
 import flare.model.lifecycle.LifecycleRule.Noncurrent;
+import flare.model.lifecycle.LifecycleRule.Transition;
 import flare.model.lifecycle.LifecycleRules;
 import java.time.Instant;
 import java.util.LinkedHashMap;
@@ -44,6 +46,14 @@ public final class LifecycleCodec {
                 .ifPresent(noncurrent -> encoded.setNoncurrentDays(
                                 noncurrent.days().orElse(0))
                         .setNewerKept(noncurrent.newerKept().orElse(0)));
+        for (Transition action : rule.transitions()) {
+            TransitionValue.Builder value = encoded.addTransitionsBuilder()
+                    .setStorageClass(action.storageClass())
+                    .setNoncurrent(action.noncurrent());
+            action.days().ifPresent(value::setDays);
+            action.date().ifPresent(date -> value.setDateMillis(date.toEpochMilli()));
+            action.newerKept().ifPresent(value::setNewerKept);
+        }
         return encoded.build();
     }
 
@@ -79,7 +89,17 @@ public final class LifecycleCodec {
                         ? Optional.of(new Noncurrent(number(rule.getNoncurrentDays()), number(rule.getNewerKept())))
                         : Optional.empty(),
                 number(rule.getAbortDays()),
-                rule.getLoneMarkersOff());
+                rule.getLoneMarkersOff(),
+                rule.getTransitionsList().stream().map(LifecycleCodec::decode).toList());
+    }
+
+    private static Transition decode(TransitionValue action) {
+        return new Transition(
+                action.getStorageClass(),
+                action.getNoncurrent(),
+                action.hasDays() ? Optional.of(action.getDays()) : Optional.empty(),
+                action.hasDateMillis() ? Optional.of(Instant.ofEpochMilli(action.getDateMillis())) : Optional.empty(),
+                number(action.getNewerKept()));
     }
 
     private static Optional<Integer> number(int value) {

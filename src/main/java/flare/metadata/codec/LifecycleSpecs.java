@@ -12,6 +12,7 @@ import flare.model.lifecycle.LifecycleRules;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /** Specs of the commands for lifecycle rules and expiry. */
 final class LifecycleSpecs {
@@ -33,7 +34,11 @@ final class LifecycleSpecs {
                     .checked(expire -> {
                         CommandCheck.rows("versions", expire.expiries().size());
                         CommandCheck.rows("rechecks", expire.rechecks().size());
-                    }),
+                    })
+                    .since(expire -> expire.expiries().stream()
+                                    .anyMatch(expiry -> expiry.storageClass().isPresent())
+                            ? FeatureLevel.DISK_CLASSES
+                            : FeatureLevel.BASELINE),
             CommandSpec.of(
                             Command.PassMidnight.class,
                             Operation::getPassMidnight,
@@ -45,6 +50,9 @@ final class LifecycleSpecs {
 
     /** A peer at the baseline cannot decode a rule that keeps more versions than S3 allows. */
     private static int level(Command.SetLifecycle set) {
+        if (set.rules().stream().flatMap(LifecycleRules::transitions).findAny().isPresent()) {
+            return FeatureLevel.DISK_CLASSES;
+        }
         boolean exceedsS3 = set.rules().stream()
                 .flatMap(rules -> rules.rules().stream())
                 .flatMap(rule -> rule.noncurrent().flatMap(Noncurrent::newerKept).stream())
@@ -67,12 +75,13 @@ final class LifecycleSpecs {
                 .setMidnightMillis(expire.midnight().toEpochMilli())
                 .setLast(expire.last());
         for (Command.Expiry expiry : expire.expiries()) {
-            message.addExpiriesBuilder()
+            ExpiryValue.Builder value = message.addExpiriesBuilder()
                     .setKey(ValueCodec.bytes(expiry.key()))
                     .setVersion(expiry.version())
                     .setSuccessor(expiry.successor())
                     .setNewerKept(expiry.newerKept())
                     .addAllTags(ValueCodec.encode(expiry.tags()).getTagsList());
+            expiry.storageClass().ifPresent(value::setStorageClass);
         }
         for (Command.Recheck recheck : expire.rechecks()) {
             message.addLooksBuilder()
@@ -92,7 +101,8 @@ final class LifecycleSpecs {
                     expiry.getVersion(),
                     expiry.getSuccessor(),
                     expiry.getNewerKept(),
-                    ValueCodec.map(expiry.getTagsList())));
+                    ValueCodec.map(expiry.getTagsList()),
+                    expiry.hasStorageClass() ? Optional.of(expiry.getStorageClass()) : Optional.empty()));
         }
         List<Command.Recheck> rechecks = new ArrayList<>();
         for (LookValue recheck : expire.getLooksList()) {

@@ -1,6 +1,7 @@
 package flare.metadata.codec;
 
 import flare.metadata.Command;
+import flare.metadata.FeatureLevel;
 import flare.metadata.codec.CommandSpec.Trait;
 import flare.metadata.wire.Operation;
 import java.util.List;
@@ -12,7 +13,8 @@ final class NodeSpecs {
 
     static final List<CommandSpec<?, ?>> ALL = List.of(
             CommandSpec.of(Command.AddNode.class, Operation::getAddNode)
-                    .checked(add -> place(add.zone(), add.weight())),
+                    .checked(add -> place(add.zone(), add.weight()))
+                    .since(add -> add.diskClass().isPresent() ? FeatureLevel.DISK_CLASSES : FeatureLevel.BASELINE),
             CommandSpec.of(Command.UpdateNode.class, Operation::getUpdateNode)
                     .checked(update -> incarnation(update.incarnation()))
                     .with(Trait.WITHOUT_SESSION),

@@ -31,6 +31,7 @@ import flare.model.Checksum;
 import flare.model.ChecksumAlgorithm;
 import flare.model.ChunkId;
 import flare.model.Deletion;
+import flare.model.DiskClass;
 import flare.model.NodeId;
 import flare.model.ObjectAttributes;
 import flare.model.ObjectExtras;
@@ -45,6 +46,7 @@ import flare.model.VersionLock;
 import flare.model.VersionMark;
 import flare.model.VersionTracking;
 import flare.model.layout.ChunkRecord;
+import flare.model.layout.Coding;
 import flare.model.layout.CodingPolicy;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -176,20 +178,30 @@ public final class ValueCodec {
     }
 
     public static ClusterValue encode(ClusterState cluster) {
-        return ClusterValue.newBuilder()
+        ClusterValue.Builder encoded = ClusterValue.newBuilder()
                 .setClusterId(encode(cluster.clusterId()))
                 .setFeatureLevel(cluster.featureLevel())
                 .setEpoch(cluster.epoch())
-                .setSettings(encode(cluster.settings()))
-                .build();
+                .setSettings(encode(cluster.settings()));
+        cluster.settings().declared().ifPresent(declared -> {
+            encoded.setDeclaredClass(declared.kind().name());
+            declared.scheme().map(CodingCodec::encode).ifPresent(encoded::setDeclaredClassScheme);
+        });
+        return encoded.build();
     }
 
     public static ClusterState decode(ClusterValue cluster) {
+        Optional<Coding> scheme = cluster.hasDeclaredClassScheme()
+                ? Optional.of(CodingCodec.decode(cluster.getDeclaredClassScheme()))
+                : Optional.empty();
+        Optional<ClusterSettings.DeclaredClass> declared = DiskClass.ofField(cluster.getDeclaredClass())
+                .ifDeclared()
+                .map(kind -> new ClusterSettings.DeclaredClass(kind, scheme));
         return new ClusterState(
                 decode(cluster.getClusterId()),
                 cluster.getFeatureLevel(),
                 cluster.getEpoch(),
-                decode(cluster.getSettings()));
+                decode(cluster.getSettings()).withDeclared(declared));
     }
 
     static FreedCopyValue encode(Command.FreedCopy copy) {

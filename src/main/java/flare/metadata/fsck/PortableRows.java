@@ -13,6 +13,7 @@ import flare.metadata.wire.CountersRow;
 import flare.metadata.wire.ExtentsRow;
 import flare.metadata.wire.SliceRow;
 import flare.model.BlobId;
+import flare.model.DiskClass;
 import flare.model.encryption.MasterKey;
 import flare.util.Hashes;
 import flare.util.io.DurableFiles;
@@ -161,11 +162,13 @@ public final class PortableRows implements StoreSnapshot {
         ExtentsRow.Builder portable = extents.toBuilder();
         for (SliceRow.Builder slice : portable.getSlicesBuilderList()) {
             if (!slice.hasInline()) {
+                BlobRow stored = BlobRows.row(rows, BlobRows.blobOf(slice.build()));
                 Blob blob = blobOf(slice.build());
                 slice.setSession(blob.origin().session())
                         .setCounter(blob.origin().counter());
-                BlobRow row = BlobRow.newBuilder().setSize(blob.size()).build();
-                write(out, Family.BLOB, Keys.blob(blob.origin()), row.toByteArray());
+                BlobRow.Builder row = BlobRow.newBuilder().setSize(blob.size());
+                DiskClass.ofField(stored.getDiskClass()).ifDeclared().ifPresent(kind -> row.setDiskClass(kind.name()));
+                write(out, Family.BLOB, Keys.blob(blob.origin()), row.build().toByteArray());
             }
         }
         write(out, Family.EXTENTS, key, portable.build().toByteArray());

@@ -12,7 +12,9 @@ import flare.metadata.rows.VersionRows;
 import flare.metadata.wire.ObjectRow;
 import flare.model.BucketId;
 import flare.model.ObjectKey;
+import flare.model.StorageClasses;
 import flare.model.lifecycle.LifecycleDays;
+import flare.model.lifecycle.LifecycleRule;
 import flare.model.lifecycle.LifecycleRule.Noncurrent;
 import flare.model.lifecycle.LifecycleRules;
 import flare.model.lifecycle.LifecycleRules.Due;
@@ -44,6 +46,7 @@ final class DueVersions {
     private final LifecycleDays days;
     private final Optional<Instant> processedUntil;
     private final boolean hasOlderVersions;
+    private final boolean hasTransitions;
     private final Map<VersionKey, Query.DueVersion> due = new LinkedHashMap<>();
     private final List<Command.Recheck> rechecks = new ArrayList<>();
     private int read;
@@ -60,6 +63,8 @@ final class DueVersions {
                         MetaRows.timeGaps(rows),
                         numbered.map(Query.NumberedRules::number).orElse(0L));
         this.processedUntil = lifecycles.processedUntil(bucket);
+        this.hasTransitions =
+                numbered.flatMap(known -> known.rules().transitions().findAny()).isPresent();
         this.hasOlderVersions = lifecycles.hasOlderVersions(bucket);
     }
 
@@ -152,6 +157,7 @@ final class DueVersions {
 
     private void evaluateNewest(ObjectKey key, ObjectRow row, LifecycleRules rules) {
         if (!row.getDeleteMarker()) {
+            addTransition(key, row, null, 0, rules);
             rules.ofCurrent(version(key, row), days).ifPresent(match -> add(key, row, 0, match));
         } else if (versions.isAlone(bucket, key, row)) {
             rules.ofExpiredMarker(key, written(row), days).ifPresent(match -> add(key, row, 0, match));
@@ -181,9 +187,32 @@ final class DueVersions {
 
     private void evaluateNoncurrent(
             ObjectKey key, ObjectRow row, ObjectRow successor, int newer, LifecycleRules rules) {
+        addTransition(key, row, successor, newer, rules);
         rules.ofNoncurrent(version(key, row), written(successor), newer, days)
                 .filter(match -> !hasUncertainDate(successor))
                 .ifPresent(match -> add(key, row, successor.getVersion(), match));
+    }
+
+    /** An expiration that is also due replaces the transition, because it is added later under the same key. */
+    private void addTransition(
+            ObjectKey key, ObjectRow row, @Nullable ObjectRow successor, int newer, LifecycleRules rules) {
+        if (!hasTransitions || row.getDeleteMarker()) {
+            return;
+        }
+        String stored = StorageClasses.of(ValueCodec.decode(row.getAttributes()));
+        Optional<Instant> since = Optional.ofNullable(successor).map(DueVersions::written);
+        rules.transitionOf(version(key, row), since, newer, list.midnight(), days)
+                .filter(match -> StorageClasses.isColder(match.action().storageClass(), stored))
+                .ifPresent(match -> put(
+                        row,
+                        match.rule(),
+                        new Command.Expiry(
+                                key,
+                                row.getVersion(),
+                                successor == null ? 0 : successor.getVersion(),
+                                match.action().newerKept().orElse(0),
+                                match.rule().filter().tags(),
+                                Optional.of(match.action().storageClass()))));
     }
 
     private void add(ObjectKey key, ObjectRow row, long successor, Due match) {
@@ -193,15 +222,21 @@ final class DueVersions {
         int kept = successor == 0
                 ? 0
                 : match.rule().noncurrent().flatMap(Noncurrent::newerKept).orElse(0);
-        Command.Expiry expiry = new Command.Expiry(
-                key, row.getVersion(), successor, kept, match.rule().filter().tags());
+        put(
+                row,
+                match.rule(),
+                new Command.Expiry(
+                        key,
+                        row.getVersion(),
+                        successor,
+                        kept,
+                        match.rule().filter().tags()));
+    }
+
+    private void put(ObjectRow row, LifecycleRule rule, Command.Expiry expiry) {
         due.put(
-                new VersionKey(key, row.getVersion()),
-                new Query.DueVersion(
-                        expiry,
-                        ValueCodec.id(row),
-                        row.getDeleteMarker(),
-                        match.rule().id()));
+                new VersionKey(expiry.key(), row.getVersion()),
+                new Query.DueVersion(expiry, ValueCodec.id(row), row.getDeleteMarker(), rule.id()));
     }
 
     /** The date of a replica comes from another store's clock, which may agree with the clocks and not with the log time. */

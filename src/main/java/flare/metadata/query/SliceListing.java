@@ -11,6 +11,7 @@ import flare.metadata.rows.RowScan;
 import flare.metadata.wire.BlobRow;
 import flare.metadata.wire.ExtentsRow;
 import flare.model.BlobId;
+import flare.model.DiskClass;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -37,7 +38,8 @@ final class SliceListing {
                     }
                     if (index < extents.getSlicesCount()
                             && !extents.getSlices(index).hasInline()) {
-                        slices.add(describe(rows, position, BlobRows.blobOf(extents.getSlices(index))));
+                        slices.add(describe(
+                                rows, position, BlobRows.blobOf(extents.getSlices(index)), extents.getTransitioned()));
                     }
                 }
             }
@@ -45,7 +47,8 @@ final class SliceListing {
         return new Query.SlicePage(slices, Optional.empty());
     }
 
-    private static Query.ScannedSlice describe(RowReader rows, Query.SlicePosition position, BlobId id) {
+    private static Query.ScannedSlice describe(
+            RowReader rows, Query.SlicePosition position, BlobId id, boolean transitioned) {
         BlobRow blob = BlobRows.row(rows, id);
         BlobId latestId = blob.hasSuccessor() ? BlobRows.latest(rows, id) : id;
         BlobRow latest = blob.hasSuccessor() ? BlobRows.row(rows, latestId) : blob;
@@ -56,6 +59,8 @@ final class SliceListing {
                 blob.getReferences(),
                 latestId,
                 latest.hasCoding() ? Optional.of(CodingCodec.decode(latest.getCoding())) : Optional.empty(),
-                BlobRows.origin(rows, id, blob));
+                BlobRows.origin(rows, id, blob),
+                DiskClass.ofField(latest.getDiskClass()),
+                transitioned);
     }
 }

@@ -38,6 +38,7 @@ import flare.metadata.wire.WorkerRow;
 import flare.model.BlobId;
 import flare.model.BucketId;
 import flare.model.ChunkId;
+import flare.model.DiskClass;
 import flare.model.Fault;
 import flare.model.FlareException;
 import flare.model.NodeInfo;
@@ -69,6 +70,7 @@ public final class StateQueries {
             .onAll(HistoryQueries.HANDLERS, queries -> new HistoryQueries(queries.rows))
             .onAll(CopyQueries.HANDLERS, queries -> queries.copies)
             .onAll(LifecycleQueries.HANDLERS, queries -> queries.lifecycles)
+            .onAll(ClassQueries.HANDLERS, queries -> new ClassQueries(queries.rows))
             .onAll(SpaceQueries.HANDLERS, queries -> new SpaceQueries(queries.rows))
             .onAll(UploadQueries.HANDLERS, queries -> new UploadQueries(queries.rows, queries.lifecycles))
             .onAll(UserQueries.HANDLERS, queries -> new UserQueries(queries.rows))
@@ -266,7 +268,8 @@ public final class StateQueries {
                     node.getZone(),
                     node.getWeight(),
                     node.getIncarnation(),
-                    NodeState.valueOf(node.getState()));
+                    NodeState.valueOf(node.getState()),
+                    DiskClass.ofField(node.getDiskClass()));
             return new Query.NodeUsage(
                     info, usage.getCopies(), usage.getBytes(), usage.getLeftBehind(), node.hasLostInTerm());
         });

@@ -8,6 +8,7 @@ import flare.metadata.codec.LogTime;
 import flare.metadata.codec.ValueCodec;
 import flare.metadata.rows.BucketPrefixes;
 import flare.metadata.rows.BucketRows;
+import flare.metadata.rows.ClassRows;
 import flare.metadata.rows.EntryBatch;
 import flare.metadata.rows.Family;
 import flare.metadata.rows.Keys;
@@ -15,8 +16,10 @@ import flare.metadata.rows.SpaceTally;
 import flare.metadata.wire.BucketRow;
 import flare.metadata.wire.BucketRowOrBuilder;
 import flare.model.BucketId;
+import flare.model.BucketInfo.DocumentKind;
 import flare.model.BucketInfo.Versioning;
 import flare.model.BucketLock;
+import flare.model.DiskClass;
 import flare.model.Fault;
 import flare.model.FlareException;
 import flare.model.VersionLock;
@@ -144,6 +147,10 @@ final class BucketCommands {
         byte[] key = Keys.document(set.bucket(), kind);
         TreeSet<String> kinds = new TreeSet<>(bucket.getDocumentsList());
         if (set.document().isPresent()) {
+            if (set.kind() == DocumentKind.DISK_CLASS) {
+                new ClassRows(batch)
+                        .require(DiskClass.ofDocument(set.document().get().bytes()));
+            }
             kinds.add(kind);
             batch.put(Family.DOCUMENT, key, set.document().get().bytes());
         } else {

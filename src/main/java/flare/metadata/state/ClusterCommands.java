@@ -14,6 +14,7 @@ import flare.metadata.wire.NodeRow;
 import flare.metadata.wire.SessionRow;
 import flare.metadata.wire.UsageRow;
 import flare.model.BucketName;
+import flare.model.DiskClass;
 import flare.model.Fault;
 import flare.model.FlareException;
 import flare.model.NodeId;
@@ -24,8 +25,10 @@ import flare.model.text.Plurals;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Applies commands that change the cluster's identity, settings, feature level and node map. */
@@ -35,6 +38,7 @@ final class ClusterCommands {
             .on(Command.InitCluster.class, ClusterCommands::init)
             .on(Command.SetClusterSettings.class, ClusterCommands::set)
             .on(Command.RaiseFeatureLevel.class, ClusterCommands::raise)
+            .onAll(ClassCommands.HANDLERS, cluster -> cluster.classes)
             .on(Command.AddNode.class, ClusterCommands::add)
             .on(Command.UpdateNode.class, ClusterCommands::update)
             .on(Command.PlaceNode.class, ClusterCommands::place)
@@ -49,12 +53,14 @@ final class ClusterCommands {
     private final EntryBatch batch;
     private final WorkerCommands workers;
     private final BucketCommands buckets;
+    private final ClassCommands classes;
 
     ClusterCommands(ApplyContext entry, WorkerCommands workers, BucketCommands buckets) {
         this.entry = entry;
         this.batch = entry.batch();
         this.workers = workers;
         this.buckets = buckets;
+        this.classes = new ClassCommands(entry);
     }
 
     ClusterState init(Command.InitCluster init) {
@@ -86,7 +92,9 @@ final class ClusterCommands {
                 set.copies().orElse(old.wantedCopies()),
                 old.chunkBytes(),
                 set.strategy().orElse(old.placementStrategy()),
-                old.coding());
+                old.coding(),
+                old.diskClass(),
+                old.declared());
         if (cluster.featureLevel() >= FeatureLevel.MINIMUM_COPIES) {
             old.coding().requireEnoughCopies(old.wantedCopies(), changed.wantedCopies());
         }
@@ -120,7 +128,11 @@ final class ClusterCommands {
     }
 
     private long countActiveNodes() {
-        return nodes(batch).stream().filter(node -> is(node, NodeState.ACTIVE)).count();
+        // Each class must be able to hold all copies.
+        Map<String, Long> byClass = nodes(batch).stream()
+                .filter(node -> is(node, NodeState.ACTIVE))
+                .collect(Collectors.groupingBy(NodeRow::getDiskClass, Collectors.counting()));
+        return byClass.values().stream().reduce(Math::min).orElse(0L);
     }
 
     static List<NodeRow> nodes(EntryBatch batch) {
@@ -193,19 +205,21 @@ final class ClusterCommands {
                     () -> "Node " + id + " (" + add.uuid() + ") was removed from the cluster and cannot rejoin");
             return id;
         }
+        NodeRow.Builder node = NodeRow.newBuilder()
+                .setUuidHigh(add.uuid().getMostSignificantBits())
+                .setUuidLow(add.uuid().getLeastSignificantBits())
+                .setUrl(add.url().toString())
+                .setZone(add.zone())
+                .setWeight(add.weight())
+                .setState(NodeState.ACTIVE.name());
+        add.diskClass().flatMap(DiskClass::ifDeclared).ifPresent(kind -> {
+            classes.declare(kind);
+            node.setDiskClass(kind.name());
+        });
         NodeId id = new NodeId(batch.counters().getLastNode() + 1);
         batch.counters().setLastNode(id.value());
         batch.put(Family.NODE_UUID, Keys.uuid(add.uuid()), Keys.node(id));
-        put(
-                id,
-                NodeRow.newBuilder()
-                        .setUuidHigh(add.uuid().getMostSignificantBits())
-                        .setUuidLow(add.uuid().getLeastSignificantBits())
-                        .setUrl(add.url().toString())
-                        .setZone(add.zone())
-                        .setWeight(add.weight())
-                        .setState(NodeState.ACTIVE.name())
-                        .build());
+        put(id, node.build());
         return id;
     }
 
@@ -259,6 +273,9 @@ final class ClusterCommands {
         put(
                 set.node(),
                 node.toBuilder().setState(set.state().name()).clearLostInTerm().build());
+        if (node.hasDiskClass()) {
+            classes.forgetIfEmpty();
+        }
         return new Command.Done();
     }
 

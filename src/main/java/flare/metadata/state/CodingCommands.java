@@ -5,12 +5,12 @@ import flare.metadata.ClusterState;
 import flare.metadata.Command;
 import flare.metadata.HandlerTable;
 import flare.metadata.codec.ValueCodec;
+import flare.metadata.rows.ClassRows;
 import flare.metadata.rows.EntryBatch;
 import flare.metadata.rows.Family;
 import flare.metadata.rows.Keys;
-import flare.metadata.wire.NodeRow;
+import flare.model.DiskClass;
 import flare.model.Fault;
-import flare.model.NodeState;
 import flare.model.layout.Coding;
 import flare.model.layout.CodingPolicy;
 import java.util.HashMap;
@@ -53,7 +53,8 @@ final class CodingCommands {
         if (!sameDomain) {
             workers.nodesChanged();
         }
-        ClusterSettings changed = new ClusterSettings(copies, old.chunkBytes(), old.placementStrategy(), policy);
+        ClusterSettings changed = new ClusterSettings(copies, old.chunkBytes(), old.placementStrategy(), policy)
+                .withDeclared(old.declared());
         ClusterState after = new ClusterState(state.clusterId(), state.featureLevel(), state.epoch(), changed);
         batch.put(Family.META, Keys.CLUSTER, ValueCodec.encode(after));
         return after;
@@ -62,12 +63,9 @@ final class CodingCommands {
     /** Requires enough nodes for a full stripe. LOST nodes count, because they are expected to return or be replaced. */
     private void requireNodes(Coding scheme, int zoneLimit) {
         Map<String, Integer> nodesByZone = new HashMap<>();
-        for (NodeRow node : ClusterCommands.nodes(batch)) {
-            NodeState state = NodeState.valueOf(node.getState());
-            if (state != NodeState.REMOVED && state != NodeState.DRAINING) {
-                nodesByZone.merge(node.getZone(), 1, Integer::sum);
-            }
-        }
+        new ClassRows(batch)
+                .members(DiskClass.DEFAULT)
+                .forEach(node -> nodesByZone.merge(node.getZone(), 1, Integer::sum));
         int nodes = nodesByZone.values().stream().mapToInt(count -> count).sum();
         ApplyContext.require(
                 nodes >= scheme.width(),

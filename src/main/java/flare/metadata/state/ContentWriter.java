@@ -11,9 +11,11 @@ import flare.metadata.rows.RepairQueue;
 import flare.metadata.wire.BlobRow;
 import flare.metadata.wire.ChunkRow;
 import flare.metadata.wire.ExtentsRow;
+import flare.metadata.wire.NodeRow;
 import flare.metadata.wire.SliceRow;
 import flare.metadata.wire.WrappedKeyValue;
 import flare.model.CiphertextSize;
+import flare.model.DiskClass;
 import flare.model.Fault;
 import flare.model.NodeId;
 import flare.model.encryption.WrappedKey;
@@ -88,6 +90,18 @@ final class ContentWriter {
         }
     }
 
+    /** Placement keeps all chunks of a blob in one class (invariant E16). */
+    DiskClass classOf(Command.NewContent.Blob blob) {
+        for (ChunkRecord chunk : blob.chunks()) {
+            NodeRow node =
+                    chunk.nodes().isEmpty() ? null : cluster.find(chunk.nodes().getFirst());
+            if (node != null) {
+                return DiskClass.ofField(node.getDiskClass());
+            }
+        }
+        return DiskClass.DEFAULT;
+    }
+
     /** Validates a new blob, and stores it with one reference. */
     void createBlob(Command.NewContent.Blob blob, long size, long referredBytes) {
         checkNewBlob(blob);
@@ -110,6 +124,7 @@ final class ContentWriter {
                 .setChunks(blob.chunks().size())
                 .setTraces(traces)
                 .setReferredBytes(referredBytes);
+        classOf(blob).ifDeclared().ifPresent(kind -> blobRow.setDiskClass(kind.name()));
         cluster.onLocationsChanged(blob::chunks);
         if (blob.isCoded()) {
             new StripeRules(batch).create(blob.chunks(), blobRow);

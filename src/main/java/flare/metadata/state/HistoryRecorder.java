@@ -40,6 +40,7 @@ import org.jspecify.annotations.Nullable;
 final class HistoryRecorder {
     /** The documents that a fork inherits. They determine how it stores objects, and none of them grants access. */
     private static final List<DocumentKind> INHERITED = List.of(
+            DocumentKind.DISK_CLASS,
             DocumentKind.ENCRYPTION,
             DocumentKind.NO_LEADING_SLASHES,
             DocumentKind.OWNERSHIP_CONTROLS,

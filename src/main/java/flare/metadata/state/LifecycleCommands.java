@@ -42,12 +42,14 @@ final class LifecycleCommands {
     private final BucketCommands buckets;
     private final ObjectCommands objects;
     private final AgeIndex ages;
+    private final Transitions transitions;
 
     LifecycleCommands(ApplyContext entry, BucketCommands buckets, ObjectCommands objects) {
         this.entry = entry;
         this.batch = entry.batch();
         this.buckets = buckets;
         this.objects = objects;
+        this.transitions = new Transitions(entry, objects.rows());
         this.ages = new AgeIndex(entry, objects.rows());
     }
 
@@ -55,6 +57,7 @@ final class LifecycleCommands {
         BucketRow.Builder bucket = buckets.get(set.bucket());
         byte[] document = Keys.document(set.bucket(), LifecycleRows.DOCUMENT);
         if (set.rules().isPresent()) {
+            set.rules().get().transitions().findAny().ifPresent(_ -> transitions.requireHardDisks());
             LifecycleRow.Builder row = LifecycleRow.newBuilder().setRules(entry.version());
             if (bucket.getRules() != 0) {
                 LifecycleRow before = row(set.bucket());
@@ -217,6 +220,9 @@ final class LifecycleCommands {
             if (current == null || current.getVersion() != row.getVersion()) {
                 return false;
             }
+            if (expiry.storageClass().isPresent()) {
+                return transitions.apply(id, key, row, expiry.storageClass().get());
+            }
             objects.deleteKey(bucket, key);
             return true;
         }
@@ -226,6 +232,9 @@ final class LifecycleCommands {
                         && rows.byNumber(id, key, expiry.successor()) != null
                         && rows.countNewerNoncurrent(id, key, row.getVersion(), expiry.newerKept())
                                 >= expiry.newerKept();
+        if (expiry.storageClass().isPresent()) {
+            return due && transitions.apply(id, key, row, expiry.storageClass().get());
+        }
         if (!due || objects.versions().isLocked(row, false)) {
             return false;
         }

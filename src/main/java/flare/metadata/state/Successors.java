@@ -14,6 +14,7 @@ import flare.metadata.wire.BlobRow;
 import flare.metadata.wire.ExtentsRow;
 import flare.metadata.wire.SliceRow;
 import flare.model.BlobId;
+import flare.model.DiskClass;
 import flare.model.Fault;
 import java.util.Set;
 
@@ -46,11 +47,13 @@ final class Successors {
                 entry.hasLevel(FeatureLevel.RECODING),
                 Fault.CONFLICT,
                 () -> "Recoding needs feature level " + FeatureLevel.RECODING);
+        BlobRow old = batch.readOr(Family.BLOB, Keys.blob(add.blob()), BlobRow.getDefaultInstance());
+        // Canceling a recode does not stop transitions, which are the only rewrites into another class.
+        boolean changesClass = objects.content().classOf(add.successor()) != DiskClass.ofField(old.getDiskClass());
         ApplyContext.require(
-                add.fromBackup() || !workers.isPaused(WorkerCursor.RECODE),
+                add.fromBackup() || changesClass || !workers.isPaused(WorkerCursor.RECODE),
                 Fault.CONFLICT,
                 () -> "Recoding was canceled");
-        BlobRow old = batch.readOr(Family.BLOB, Keys.blob(add.blob()), BlobRow.getDefaultInstance());
         ApplyContext.require(old.getReferences() > 0, Fault.CONFLICT, () -> "Blob " + add.blob() + " no longer exists");
         ApplyContext.require(
                 !old.hasSuccessor(), Fault.CONFLICT, () -> "Blob " + add.blob() + " already has a successor");

@@ -6,12 +6,13 @@ import java.time.Instant;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 
 /**
- * A lifecycle rule, which expires versions or aborts uploads automatically. It has at least one action.
+ * A lifecycle rule, which expires or transitions versions, or aborts uploads. It has at least one action.
  *
  * @param id unique within the bucket
  * @param enabled false if the rule is stored but not applied
@@ -25,7 +26,8 @@ public record LifecycleRule(
         Optional<Expiration> expiration,
         Optional<Noncurrent> noncurrent,
         Optional<Integer> abortUploadsAfterDays,
-        boolean expiredMarkersDisabled) {
+        boolean expiredMarkersDisabled,
+        List<Transition> transitions) {
 
     public static final int MAX_ID_LENGTH = 255;
 
@@ -109,9 +111,34 @@ public record LifecycleRule(
         }
     }
 
+    /**
+     * The change of a version's storage class.
+     *
+     * @param noncurrent true if the action applies to noncurrent versions, whose days count from when they became so
+     * @param days present unless {@code date} is
+     * @param newerKept the number of newest noncurrent versions that keep their class regardless of age
+     */
+    public record Transition(
+            String storageClass,
+            boolean noncurrent,
+            Optional<Integer> days,
+            Optional<Instant> date,
+            Optional<Integer> newerKept) {
+
+        public Transition {
+            if (days.isPresent() == date.isPresent() || days.orElse(0) < 0) {
+                throw new IllegalArgumentException("A transition needs either Days (at least 0) or Date");
+            }
+        }
+    }
+
     public LifecycleRule {
+        transitions = List.copyOf(transitions);
         Objects.requireNonNull(filter);
-        boolean hasAction = expiration.isPresent() || noncurrent.isPresent() || abortUploadsAfterDays.isPresent();
+        boolean hasAction = expiration.isPresent()
+                || noncurrent.isPresent()
+                || abortUploadsAfterDays.isPresent()
+                || !transitions.isEmpty();
         if (!hasAction || abortUploadsAfterDays.filter(number -> number < 1).isPresent()) {
             throw new IllegalArgumentException(
                     "Rule " + id + " has no action, or its DaysAfterInitiation is less than 1");

@@ -2,8 +2,10 @@ package flare.model.lifecycle;
 
 import flare.model.ObjectInfo;
 import flare.model.ObjectKey;
+import flare.model.StorageClasses;
 import flare.model.lifecycle.LifecycleRule.Expiration;
 import flare.model.lifecycle.LifecycleRule.Noncurrent;
+import flare.model.lifecycle.LifecycleRule.Transition;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -18,13 +20,15 @@ import java.util.stream.Stream;
  * A bucket's lifecycle rules. Computes when a version or upload expires, without reading a clock or any state. If
  * several rules match, the earliest time wins.
  *
- * @param minimumSize the minimum object size for transitions. It has no effect and is only returned to clients
+ * @param minimumSize S3's name for the minimum size of the objects that transitions apply to
  */
 public record LifecycleRules(List<LifecycleRule> rules, String minimumSize) {
 
     public static final int MAX_RULES = 1000;
 
     public static final String DEFAULT_MINIMUM_SIZE = "all_storage_classes_128K";
+
+    private static final long MIN_TRANSITION_BYTES = 128 * 1024;
 
     public LifecycleRules {
         rules = List.copyOf(rules);
@@ -68,12 +72,54 @@ public record LifecycleRules(List<LifecycleRule> rules, String minimumSize) {
 
     /** Returns the expiration time. A version written after the rule's date expires at the next midnight. */
     private static Optional<Instant> at(Expiration expiration, Instant written, LifecycleDays days) {
-        if (expiration.date().isPresent()) {
-            Instant next = days.after(written, 0);
-            Instant date = days.reached(expiration.date().get());
-            return Optional.of(date.isAfter(next) ? date : next);
+        return at(expiration.days(), expiration.date(), written, days);
+    }
+
+    private static Optional<Instant> at(
+            Optional<Integer> age, Optional<Instant> date, Instant from, LifecycleDays days) {
+        if (date.isPresent()) {
+            Instant next = days.after(from, 0);
+            Instant reached = days.reached(date.get());
+            return Optional.of(reached.isAfter(next) ? reached : next);
         }
-        return expiration.days().map(number -> days.after(written, number));
+        return age.map(number -> days.after(from, number));
+    }
+
+    public record DueTransition(Transition action, LifecycleRule rule) {}
+
+    /**
+     * Returns the transition to the coldest class among those that are due at a midnight.
+     *
+     * @param noncurrentSince the time at which the version became noncurrent, or empty if it is current
+     * @param newer the number of newer noncurrent versions, not counting delete markers
+     */
+    public Optional<DueTransition> transitionOf(
+            Version version, Optional<Instant> noncurrentSince, int newer, Instant midnight, LifecycleDays days) {
+        Instant from = noncurrentSince.orElse(version.written());
+        return enabled()
+                .filter(rule -> !rule.transitions().isEmpty()
+                        && rule.filter().matches(version.key(), version.size(), version.tags()))
+                .flatMap(rule -> rule.transitions().stream().map(action -> new DueTransition(action, rule)))
+                .filter(due -> due.action.noncurrent() == noncurrentSince.isPresent()
+                        && newer >= due.action.newerKept().orElse(0)
+                        && isLargeEnough(version, due)
+                        && !at(due.action.days(), due.action.date(), from, days)
+                                .orElseThrow()
+                                .isAfter(midnight))
+                .max(Comparator.comparingInt(due -> StorageClasses.COLD.indexOf(due.action.storageClass())));
+    }
+
+    /** As in S3, a size filter replaces the minimum, and the older default exempts the two archive classes. */
+    private boolean isLargeEnough(Version version, DueTransition due) {
+        return version.size() >= MIN_TRANSITION_BYTES
+                || due.rule.filter().isBySize()
+                || (!minimumSize.equals(DEFAULT_MINIMUM_SIZE)
+                        && StorageClasses.isColder(due.action.storageClass(), "GLACIER_IR"));
+    }
+
+    /** Lists the transitions of all rules, including disabled ones. */
+    public Stream<Transition> transitions() {
+        return rules.stream().flatMap(rule -> rule.transitions().stream());
     }
 
     /** Returns the removal time of a delete marker with no older versions. Ignores rules with tag or size filters. */
@@ -121,7 +167,9 @@ public record LifecycleRules(List<LifecycleRule> rules, String minimumSize) {
     /** Returns the largest number of noncurrent versions that any rule keeps, or 0 if no rule sets one. */
     public int maxNewerKept() {
         return enabled()
-                .flatMap(rule -> rule.noncurrent().flatMap(Noncurrent::newerKept).stream())
+                .flatMap(rule -> Stream.concat(
+                        rule.noncurrent().flatMap(Noncurrent::newerKept).stream(),
+                        rule.transitions().stream().flatMap(action -> action.newerKept().stream())))
                 .mapToInt(kept -> kept)
                 .max()
                 .orElse(0);

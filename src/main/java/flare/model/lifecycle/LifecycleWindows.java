@@ -1,6 +1,5 @@
 package flare.model.lifecycle;
 
-import flare.model.lifecycle.LifecycleRule.Expiration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -34,7 +33,13 @@ public final class LifecycleWindows {
         List<Window> windows = new ArrayList<>();
         for (LifecycleRule rule : rules.rules()) {
             if (rule.enabled()) {
-                rule.expiration().ifPresent(expiration -> windows.add(of(expiration, handled, midnight, days)));
+                rule.expiration()
+                        .ifPresent(expiration ->
+                                windows.add(of(expiration.days(), expiration.date(), handled, midnight, days)));
+                for (LifecycleRule.Transition action : rule.transitions()) {
+                    windows.add(of(action.days(), action.date(), handled, midnight, days));
+                    action.newerKept().ifPresent(kept -> windows.add(of(0, handled, midnight, days)));
+                }
                 rule.noncurrent().ifPresent(noncurrent -> {
                     windows.add(of(noncurrent.days().orElse(0), handled, midnight, days));
                     // Also scan recent writes, because a new version can push an older version out of the N noncurrent
@@ -46,11 +51,16 @@ public final class LifecycleWindows {
         return merge(windows);
     }
 
-    private static Window of(Expiration expiration, Optional<Instant> handled, Instant midnight, LifecycleDays days) {
-        if (expiration.date().isEmpty()) {
-            return of(expiration.days().orElse(0), handled, midnight, days);
+    private static Window of(
+            Optional<Integer> age,
+            Optional<Instant> fixedDate,
+            Optional<Instant> handled,
+            Instant midnight,
+            LifecycleDays days) {
+        if (fixedDate.isEmpty()) {
+            return of(age.orElse(0), handled, midnight, days);
         }
-        Instant date = days.reached(expiration.date().get());
+        Instant date = days.reached(fixedDate.get());
         if (date.isAfter(midnight)) {
             return new Window(0, 0);
         }

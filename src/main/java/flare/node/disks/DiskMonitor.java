@@ -4,6 +4,7 @@ import flare.config.DataSettings;
 import flare.data.DataNode;
 import flare.data.DataNodeException;
 import flare.data.store.FileChunkStore;
+import flare.model.DiskClass;
 import flare.util.DaemonThreads;
 import flare.util.io.IoReason;
 import flare.util.io.SpaceReserve;
@@ -20,6 +21,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -44,6 +46,7 @@ final class DiskMonitor {
             DiskRegistry registry,
             DataSettings settings,
             Path dataDir,
+            Function<Path, DiskClass> classes,
             Mount.Finder mounts,
             Consumer<Path> beforeCheck,
             BooleanSupplier mayFormat,
@@ -308,7 +311,8 @@ final class DiskMonitor {
         DiskRecord record = registry.record();
         store.setSlot(new DataNode.Slot(
                 path.toString(),
-                record.find(path).map(DiskRecord.Entry::replaces).orElse(List.of())));
+                record.find(path).map(DiskRecord.Entry::replaces).orElse(List.of()),
+                context.classes().apply(path)));
         Path file = path.resolve(DiskRecord.FILE);
         if (record.cluster().isEmpty() || (record.equals(written) && Files.exists(file))) {
             return;

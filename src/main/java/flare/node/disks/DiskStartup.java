@@ -197,12 +197,14 @@ final class DiskStartup {
         }
         int shards = settings.coding().choice().scheme().map(Coding::width).orElse(0);
         int copies = settings.object().copies();
-        if (Math.max(shards, copies) > monitors.size()) {
+        int disks = settings.node().defaultDisks();
+        if (Math.max(shards, copies) > disks) {
             throw StartFailedException.misconfigured(
-                    (shards > monitors.size()
+                    (shards > disks
                                     ? "flare.coding = " + settings.coding().choice() + " needs " + shards
                                     : "flare.copies = " + copies + " needs " + copies)
-                            + " disks, but flare.disks lists " + monitors.size()
+                            + " disks, but flare.disks lists " + disks
+                            + (disks < monitors.size() ? " without a declared class" : "")
                             + ". List more disks, or remove the setting to let Flare choose.",
                     null);
         }

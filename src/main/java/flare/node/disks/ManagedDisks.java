@@ -52,6 +52,7 @@ public final class ManagedDisks implements DiskSet, AutoCloseable {
                 registry,
                 settings.data(),
                 settings.node().dataDir(),
+                settings.node()::classOf,
                 mounts,
                 beforeCheck,
                 this::mayFormat,

@@ -5,23 +5,24 @@ import flare.config.SessionSettings;
 import flare.data.DataNodes;
 import flare.metadata.ClusterSettings;
 import flare.metadata.Metadata;
+import flare.model.DiskClass;
 import flare.model.NodeId;
 import flare.object.EncryptionSource;
 import flare.placement.Placement;
 import flare.placement.SlowNodeTracker;
 import flare.util.memory.MemoryBudget;
 import io.micrometer.core.instrument.MeterRegistry;
-import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.function.ToIntFunction;
 import org.apache.pekko.stream.Materializer;
 
 /**
  * The dependencies of the write path and the read path.
  *
  * @param unresponsive tests whether health probes have found a data node unresponsive
- * @param fullNodeCount supplies the number of active data nodes that health probes have found full
+ * @param fullNodeCount returns the number of active data nodes of a class that health probes have found full
  * @param slowReadNodes tracks nodes that are slow for reads
  * @param slowWriteNodes tracks nodes that are slow for writes
  * @param heap the memory budget that transfers share with connections
@@ -34,7 +35,7 @@ public record ObjectEnvironment(
         Placement placement,
         DataNodes dataNodes,
         Predicate<NodeId> unresponsive,
-        IntSupplier fullNodeCount,
+        ToIntFunction<DiskClass> fullNodeCount,
         SlowNodeTracker slowReadNodes,
         SlowNodeTracker slowWriteNodes,
         ObjectSettings settings,

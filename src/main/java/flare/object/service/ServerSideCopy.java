@@ -26,6 +26,7 @@ import flare.object.ObjectService.CopySource;
 import flare.object.ObjectService.ObjectRead;
 import flare.object.ObjectService.PutRequest;
 import flare.object.common.Buckets;
+import flare.object.common.ClassChoice;
 import flare.object.common.KeyRing;
 import flare.object.common.ObjectEnvironment;
 import flare.object.read.ReadPath;
@@ -42,7 +43,8 @@ import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 
 /**
- * Copies objects and parts. A copy shares the source's stored data unless the data must be encrypted with a new key.
+ * Copies objects and parts. A copy shares the source's stored data unless the data must be encrypted with a new key
+ * or belongs in another disk class.
  * Shared data is read only if a checksum has to be computed. The commit command specifies the source version that was
  * checked. If another version has replaced it in the meantime, the copy starts again.
  */
@@ -55,9 +57,11 @@ final class ServerSideCopy {
     private final SourceChecksums checksums;
     private final WritePath writes;
     private final KeyRewrapper rewrapper;
+    private final ClassChoice classes;
 
     ServerSideCopy(ObjectEnvironment environment, Buckets buckets, ReadPath reads, WritePath writes, KeyRing keys) {
         this.writes = writes;
+        this.classes = new ClassChoice(environment);
         this.rewrapper = new KeyRewrapper(environment.metadata(), keys);
         this.environment = environment;
         this.buckets = buckets;
@@ -67,13 +71,23 @@ final class ServerSideCopy {
     CompletionStage<Copied> copy(CopyRequest request) {
         return withSource(
                 request.source(),
-                sourceInfo -> (needsEncryption(sourceInfo, request.encryption())
-                                        || wouldExposeHash(sourceInfo, request.encryption())
-                                ? copyData(request, checkSize(sourceInfo))
-                                : requestedChecksum(request, checkSize(sourceInfo))
+                sourceInfo -> mayShare(request, checkSize(sourceInfo))
+                        .thenCompose(shares -> shares
+                                ? requestedChecksum(request, sourceInfo)
                                         .thenCompose(checksum -> keys(request, sourceInfo)
-                                                .thenCompose(keys -> submit(request, sourceInfo, checksum, keys))))
+                                                .thenCompose(keys -> submit(request, sourceInfo, checksum, keys)))
+                                : copyData(request, sourceInfo))
                         .thenApply(created -> new Copied(created, sourceInfo)));
+    }
+
+    private CompletionStage<Boolean> mayShare(CopyRequest request, ObjectInfo sourceInfo) {
+        boolean needsNewKey =
+                needsEncryption(sourceInfo, request.encryption()) || wouldExposeHash(sourceInfo, request.encryption());
+        return needsNewKey || !classes.hasClasses()
+                ? CompletableFuture.completedFuture(!needsNewKey)
+                : buckets.current(request.bucket())
+                        .thenCompose(target -> classes.mayShare(
+                                sourceInfo, target.id(), request.attributes().apply(sourceInfo.attributes())));
     }
 
     private static boolean needsEncryption(ObjectInfo sourceInfo, Optional<Encryption> encryption) {
@@ -180,42 +194,48 @@ final class ServerSideCopy {
 
     /** Copies a range of an object into a part. Computes its checksum if the upload has an algorithm. */
     CompletionStage<CopiedPart> copyPart(CopyPartRequest request, UploadInfo upload) {
-        return withSource(request.source(), sourceInfo -> {
-            ByteRange range = request.range().apply(sourceInfo).orElseGet(() -> whole(sourceInfo));
-            checkSize(range.length());
-            Optional<WrappedKey> key = upload.extras().encryption();
-            CustomerKey.requireForPart(key, request.customerKey());
-            Optional<Encryption> encryption = key.map(own -> new Encryption(request.customerKey(), own.kms()));
-            if (needsEncryption(sourceInfo, encryption)) {
-                return copyPartData(request, upload, sourceInfo, range);
-            }
-            CompletionStage<Optional<Checksum>> checksum = upload.algorithm().isEmpty()
-                    ? CompletableFuture.completedFuture(Optional.empty())
-                    : checksums
-                            .of(
-                                    request.source(),
-                                    sourceInfo,
-                                    Optional.of(range),
-                                    upload.algorithm().get())
-                            .thenApply(Optional::of);
-            CompletionStage<List<WrappedKey>> keys = KeyRewrapper.canReuseKeys(sourceInfo, encryption)
-                    ? CompletableFuture.completedFuture(List.of())
-                    : rewrapper
-                            .rewrap(request.source(), sourceInfo, encryption.orElse(Encryption.SSE_S3))
-                            .thenApply(Command.NewKeys::content);
-            return checksum.thenCombine(
-                            keys,
-                            (known, newKeys) -> new Command.CopyPart(
-                                    request.upload(),
-                                    request.number(),
-                                    toCommandSource(request.source(), sourceInfo),
-                                    range,
-                                    opaqueEtag(request, sourceInfo, range),
-                                    known,
-                                    newKeys))
-                    .thenCompose(command -> CommitLimit.submit(environment.metadata(), commitTimeout(), command))
-                    .thenApply(part -> new CopiedPart(part, sourceInfo, key));
-        });
+        return withSource(
+                request.source(),
+                sourceInfo -> classes.mayShare(sourceInfo, request.upload().bucket(), upload.attributes())
+                        .thenCompose(sameClass -> copyPart(request, upload, sourceInfo, sameClass)));
+    }
+
+    private CompletionStage<CopiedPart> copyPart(
+            CopyPartRequest request, UploadInfo upload, ObjectInfo sourceInfo, boolean sameClass) {
+        ByteRange range = request.range().apply(sourceInfo).orElseGet(() -> whole(sourceInfo));
+        checkSize(range.length());
+        Optional<WrappedKey> key = upload.extras().encryption();
+        CustomerKey.requireForPart(key, request.customerKey());
+        Optional<Encryption> encryption = key.map(own -> new Encryption(request.customerKey(), own.kms()));
+        if (!sameClass || needsEncryption(sourceInfo, encryption)) {
+            return copyPartData(request, upload, sourceInfo, range);
+        }
+        CompletionStage<Optional<Checksum>> checksum = upload.algorithm().isEmpty()
+                ? CompletableFuture.completedFuture(Optional.empty())
+                : checksums
+                        .of(
+                                request.source(),
+                                sourceInfo,
+                                Optional.of(range),
+                                upload.algorithm().get())
+                        .thenApply(Optional::of);
+        CompletionStage<List<WrappedKey>> keys = KeyRewrapper.canReuseKeys(sourceInfo, encryption)
+                ? CompletableFuture.completedFuture(List.of())
+                : rewrapper
+                        .rewrap(request.source(), sourceInfo, encryption.orElse(Encryption.SSE_S3))
+                        .thenApply(Command.NewKeys::content);
+        return checksum.thenCombine(
+                        keys,
+                        (known, newKeys) -> new Command.CopyPart(
+                                request.upload(),
+                                request.number(),
+                                toCommandSource(request.source(), sourceInfo),
+                                range,
+                                opaqueEtag(request, sourceInfo, range),
+                                known,
+                                newKeys))
+                .thenCompose(command -> CommitLimit.submit(environment.metadata(), commitTimeout(), command))
+                .thenApply(part -> new CopiedPart(part, sourceInfo, key));
     }
 
     /**

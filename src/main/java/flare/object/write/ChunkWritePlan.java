@@ -3,6 +3,7 @@ package flare.object.write;
 import flare.chunk.RunningCrc;
 import flare.data.DataNode.CopyReceipt;
 import flare.model.ChunkId;
+import flare.model.DiskClass;
 import flare.model.NodeId;
 import flare.placement.ExcludedNodes;
 import flare.placement.Placement;
@@ -25,6 +26,7 @@ import java.util.concurrent.CompletionStage;
  */
 record ChunkWritePlan(
         ChunkId chunk,
+        DiskClass diskClass,
         List<NodeId> nodes,
         Set<NodeId> avoid,
         int quorum,
@@ -60,10 +62,10 @@ record ChunkWritePlan(
         }
         Set<NodeId> holders = new HashSet<>(nodes);
         holders.addAll(started);
-        return placement
-                .place(chunk, 1, exclusions(started, failed))
+        Placement inClass = placement.in(diskClass);
+        return inClass.place(chunk, 1, exclusions(started, failed))
                 .thenCompose(chosen -> chosen.isEmpty()
-                        ? placement.place(chunk, 1, new ExcludedNodes(holders, Set.of()))
+                        ? inClass.place(chunk, 1, new ExcludedNodes(holders, Set.of()))
                         : CompletableFuture.completedStage(chosen))
                 .thenApply(chosen -> chosen.stream().findFirst());
     }

@@ -1,8 +1,8 @@
 package flare.object.write;
 
+import flare.metadata.ClusterSettings;
 import flare.model.Fault;
 import flare.model.FlareException;
-import flare.object.common.ObjectEnvironment;
 
 /**
  * Determines why placement returned too few nodes: either disks are full, or nodes are down. Like placement, it uses the
@@ -13,12 +13,16 @@ final class PlacementFailure {
     private PlacementFailure() {}
 
     /** Returns INSUFFICIENT_STORAGE if the full nodes would complete the quorum, and UNAVAILABLE otherwise. */
-    static FlareException explain(ObjectEnvironment environment, int quorum, int found) {
-        int full = environment.fullNodeCount().getAsInt();
+    static FlareException explain(UploadContext upload, int quorum, int found) {
+        ClusterSettings cluster = upload.cluster();
+        int full = upload.environment().fullNodeCount().applyAsInt(cluster.diskClass());
+        String inClass = cluster.nameOf(cluster.diskClass())
+                .map(name -> " of the class " + name)
+                .orElse("");
         boolean outOfSpace = found + full >= quorum;
         return new FlareException(
                         outOfSpace ? Fault.INSUFFICIENT_STORAGE : Fault.UNAVAILABLE,
-                        "Not enough data nodes: " + quorum + " required, " + found + " available"
+                        "Not enough data nodes" + inClass + ": " + quorum + " required, " + found + " available"
                                 + (outOfSpace ? ", " + full + " full" : ""))
                 .shownToClients();
     }

@@ -67,8 +67,15 @@ final class ReplicaWriter {
         long startNanos = upload.nanos();
         RunningCrc crc = new RunningCrc();
         CompletionStage<StoredCopies> stored = place(id)
-                .thenCompose(nodes -> send.apply(
-                        new ChunkWritePlan(id, nodes, avoided.current(), quorum, length, crc, Optional.empty())));
+                .thenCompose(nodes -> send.apply(new ChunkWritePlan(
+                        id,
+                        upload.cluster().diskClass(),
+                        nodes,
+                        avoided.current(),
+                        quorum,
+                        length,
+                        crc,
+                        Optional.empty())));
         upload.attempts().addChunk(stored);
         return stored.thenApply(written -> {
             avoided.add(written.failed());
@@ -79,17 +86,17 @@ final class ReplicaWriter {
 
     private CompletionStage<List<NodeId>> place(ChunkId id) {
         ExcludedNodes failed = new ExcludedNodes(Set.of(), avoided.current());
-        return environment.placement().place(id, copies, failed).thenCompose(nodes -> {
+        return upload.placement().place(id, copies, failed).thenCompose(nodes -> {
             if (nodes.size() >= quorum) {
                 return CompletableFuture.completedFuture(nodes);
             }
             // Too few nodes remain, so also consider those that failed earlier in this upload.
             CompletionStage<List<NodeId>> any = failed.isEmpty()
                     ? CompletableFuture.completedFuture(nodes)
-                    : environment.placement().place(id, copies, ExcludedNodes.NONE);
+                    : upload.placement().place(id, copies, ExcludedNodes.NONE);
             return any.thenCompose(found -> found.size() >= quorum
                     ? CompletableFuture.completedFuture(found)
-                    : CompletableFuture.failedFuture(PlacementFailure.explain(environment, quorum, found.size())));
+                    : CompletableFuture.failedFuture(PlacementFailure.explain(upload, quorum, found.size())));
         });
     }
 

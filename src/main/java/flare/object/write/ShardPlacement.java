@@ -28,7 +28,7 @@ final class ShardPlacement {
 
     ShardPlacement(UploadContext upload, int zoneLimit) {
         this.upload = upload;
-        this.placement = upload.environment().placement();
+        this.placement = upload.placement();
         this.zoneLimit = zoneLimit;
         this.failedEarlier = upload.newAvoidedNodes();
         this.stalledEarlier = upload.newAvoidedNodes();
@@ -42,8 +42,7 @@ final class ShardPlacement {
                         : placement.placeStripe(first, shards, zoneLimit, ExcludedNodes.NONE))
                 .thenCompose(nodes -> nodes.size() >= required
                         ? CompletableFuture.completedFuture(new StripeNodes(first, nodes))
-                        : CompletableFuture.failedFuture(
-                                PlacementFailure.explain(upload.environment(), required, nodes.size())));
+                        : CompletableFuture.failedFuture(PlacementFailure.explain(upload, required, nodes.size())));
     }
 
     private CompletionStage<List<NodeId>> choose(ChunkId first, int count, ExcludedNodes excluded) {

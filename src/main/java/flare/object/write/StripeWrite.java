@@ -203,7 +203,14 @@ final class StripeWrite {
 
     private ChunkWritePlan plan(ShardContent shard, long length) {
         return new ChunkWritePlan(
-                id(shard), List.of(nodes.get(shard.position())), Set.of(), 1, length, shard.crc(), Optional.of(this));
+                id(shard),
+                upload.cluster().diskClass(),
+                List.of(nodes.get(shard.position())),
+                Set.of(),
+                1,
+                length,
+                shard.crc(),
+                Optional.of(this));
     }
 
     private void awaitReceipt(

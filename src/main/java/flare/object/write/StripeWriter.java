@@ -72,8 +72,7 @@ final class StripeWriter {
             UploadContext upload, ParityMemory parityMemory, boolean mayPause) {
         CodingPolicy policy = upload.cluster().coding();
         Coding scheme = policy.scheme().orElseThrow();
-        return upload.environment()
-                .placement()
+        return upload.placement()
                 .stripeSlots(policy.zoneLimit(scheme))
                 .thenCompose(slots -> StripeLayout.narrow(scheme, slots)
                         .map(coding ->

@@ -99,7 +99,8 @@ final class Upload {
                 .metadata()
                 .size()
                 .limitInlineBytes(settings.inlineLimit().toInt());
-        this.cluster = spec.rewrite().orElseGet(environment.cluster());
+        this.cluster =
+                spec.rewrite().orElseGet(() -> environment.cluster().get().in(spec.diskClass()));
         this.context = new UploadContext(
                 environment,
                 metrics,

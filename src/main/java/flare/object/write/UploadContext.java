@@ -5,6 +5,7 @@ import flare.metadata.ClusterSettings;
 import flare.model.BlobId;
 import flare.object.common.ObjectEnvironment;
 import flare.object.common.ObjectMetrics;
+import flare.placement.Placement;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
@@ -13,7 +14,7 @@ import org.apache.pekko.util.ByteString;
 /**
  * The state of one {@link Upload} that its writers share.
  *
- * @param cluster the cluster settings at the start of the upload
+ * @param cluster the cluster settings of the upload's disk class at its start
  * @param writeQuorum the minimum number of durable copies, or 0 for a majority
  * @param length the declared length of the plaintext, or empty if it is unknown
  * @param blob returns the upload's blob id, and leases it on first use
@@ -38,6 +39,10 @@ record UploadContext(
         long before = (long) chunk.ordinal() * plainBytes;
         return length.map(total -> encryption.storedLength(Math.min(plainBytes, total - before)))
                 .orElse(-1L);
+    }
+
+    Placement placement() {
+        return environment.placement().in(cluster.diskClass());
     }
 
     ChunkFanOut fanOut(ChunkWritePlan plan) {

@@ -1,6 +1,7 @@
 package flare.object.write;
 
 import flare.metadata.ClusterSettings;
+import flare.model.DiskClass;
 import flare.model.encryption.WrappedKey;
 import flare.object.BodyChecks;
 import flare.object.crypto.SecretKey256;
@@ -20,18 +21,30 @@ record UploadSpec(
         BodyChecks checks,
         Optional<SecretKey256> key,
         boolean secret,
-        Optional<ClusterSettings> rewrite) {
+        Optional<ClusterSettings> rewrite,
+        DiskClass diskClass) {
 
     UploadSpec(Optional<Long> length, Optional<byte[]> contentMd5, BodyChecks checks) {
-        this(length, contentMd5, checks, Optional.empty(), false, Optional.empty());
+        this(length, contentMd5, checks, Optional.empty(), false, Optional.empty(), DiskClass.DEFAULT);
     }
 
     static UploadSpec ofRewrite(long size, ClusterSettings cluster) {
         return new UploadSpec(
-                Optional.of(size), Optional.empty(), BodyChecks.NONE, Optional.empty(), false, Optional.of(cluster));
+                Optional.of(size),
+                Optional.empty(),
+                BodyChecks.NONE,
+                Optional.empty(),
+                false,
+                Optional.of(cluster),
+                cluster.diskClass());
     }
 
     UploadSpec encrypted(SecretKey256 dataKey, WrappedKey.Mode mode) {
-        return new UploadSpec(length, contentMd5, checks, Optional.of(dataKey), mode == WrappedKey.Mode.SSE_C, rewrite);
+        return new UploadSpec(
+                length, contentMd5, checks, Optional.of(dataKey), mode == WrappedKey.Mode.SSE_C, rewrite, diskClass);
+    }
+
+    UploadSpec in(DiskClass chosen) {
+        return new UploadSpec(length, contentMd5, checks, key, secret, rewrite, chosen);
     }
 }

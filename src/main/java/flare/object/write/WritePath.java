@@ -7,11 +7,13 @@ import flare.model.BucketId;
 import flare.model.BucketInfo.Document;
 import flare.model.Checksum;
 import flare.model.ChecksumAlgorithm;
+import flare.model.DiskClass;
 import flare.model.Fault;
 import flare.model.FlareException;
 import flare.model.ObjectInfo;
 import flare.model.ObjectKey;
 import flare.model.PartInfo;
+import flare.model.UploadInfo;
 import flare.model.WriteCondition;
 import flare.model.encryption.WrappedKey;
 import flare.object.CustomerKey;
@@ -19,6 +21,7 @@ import flare.object.Encryption;
 import flare.object.MultipartService;
 import flare.object.ObjectService.PutRequest;
 import flare.object.common.Buckets;
+import flare.object.common.ClassChoice;
 import flare.object.common.Failures;
 import flare.object.common.KeyRing;
 import flare.object.common.ObjectEnvironment;
@@ -28,9 +31,11 @@ import flare.object.crypto.SecretKey256;
 import flare.util.memory.MemoryBudget;
 import flare.util.memory.MemoryBudget.Reservation;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.pekko.stream.javadsl.Source;
@@ -54,7 +59,8 @@ public final class WritePath {
     private final KeyRing keys;
     private final TransferAdmission admission;
     private final ParityMemory parityMemory;
-    private final CodingPause codingPause;
+    private final ClassChoice classes;
+    private final Map<DiskClass, CodingPause> codingPauses = new ConcurrentHashMap<>();
 
     public WritePath(
             ObjectEnvironment environment,
@@ -64,7 +70,7 @@ public final class WritePath {
             TransferAdmission admission) {
         this.admission = admission;
         this.parityMemory = new ParityMemory(admission.coding(), environment);
-        this.codingPause = new CodingPause(environment.nanos());
+        this.classes = new ClassChoice(environment);
         this.keys = keys;
         this.environment = environment;
         this.metrics = metrics;
@@ -117,14 +123,16 @@ public final class WritePath {
             Query.WriteTarget target, PutRequest request, UploadSpec spec, Body body) {
         Optional<Encryption> encryption =
                 keys.defaults().choose(target.encryption().map(Document::bytes), request.encryption());
-        return precheck(target.id(), request)
-                .thenCompose(bucket -> encryption.isPresent()
-                        ? putEncrypted(bucket, request, encryption.get(), body)
-                        : upload(spec, body, stored -> command(bucket, request, stored)));
+        BucketId bucket = target.id();
+        return precheck(bucket, request)
+                .thenCompose(_ -> classes.choose(bucket, request.attributes()))
+                .thenCompose(diskClass -> encryption.isPresent()
+                        ? putEncrypted(bucket, request, encryption.get(), diskClass, body)
+                        : upload(spec.in(diskClass), body, stored -> command(bucket, request, stored)));
     }
 
     private CompletionStage<ObjectInfo> putEncrypted(
-            BucketId bucket, PutRequest request, Encryption encryption, Body body) {
+            BucketId bucket, PutRequest request, Encryption encryption, DiskClass diskClass, Body body) {
         return keys.newKey(encryption).thenCompose(key -> {
             // The chunk checksums cover the ciphertext, so the object's checksum must be computed separately.
             UploadSpec spec = new UploadSpec(
@@ -132,7 +140,7 @@ public final class WritePath {
                             request.contentMd5(),
                             request.checks().orStoring(ChecksumAlgorithm.CRC32C))
                     .encrypted(key.key(), key.wrapped().mode());
-            return upload(spec, body, stored -> command(bucket, request.with(key.wrapped()), stored));
+            return upload(spec.in(diskClass), body, stored -> command(bucket, request.with(key.wrapped()), stored));
         });
     }
 
@@ -175,8 +183,10 @@ public final class WritePath {
                                         "Multipart upload " + request.upload().id()
                                                 + " has already been completed or aborted");
                             }
-                            return withUploadKey(
-                                    spec, state.open().get().extras().encryption(), request.customerKey());
+                            UploadInfo open = state.open().get();
+                            return classes.choose(request.upload().bucket(), open.attributes())
+                                    .thenCompose(diskClass -> withUploadKey(
+                                            spec.in(diskClass), open.extras().encryption(), request.customerKey()));
                         })
                         .thenCompose(partSpec -> upload(
                                 partSpec,
@@ -216,13 +226,7 @@ public final class WritePath {
         Reservation memory = admission.admitUpload(spec.length());
         return CompletableFuture.completedFuture(spec)
                 .thenCompose(admitted -> {
-                    Upload upload = new Upload(
-                            environment,
-                            metrics,
-                            parityMemory,
-                            codingPause,
-                            new OutstandingBytes(copyBuffers),
-                            admitted);
+                    Upload upload = newUpload(admitted);
                     return upload.store(body, admission)
                             .thenCompose(stored -> upload.commit(
                                     stored, written -> command.apply((Command.NewContent.Blob) written.content())));
@@ -343,13 +347,17 @@ public final class WritePath {
 
     private <T> CompletionStage<T> upload(
             UploadSpec spec, Body body, Function<Upload.Description, Command<T>> command) {
-        Upload upload =
-                new Upload(environment, metrics, parityMemory, codingPause, new OutstandingBytes(copyBuffers), spec);
+        Upload upload = newUpload(spec);
         return upload.store(body, admission)
                 .thenCompose(stored -> upload.commit(stored, command).whenComplete((info, failure) -> {
                     if (failure == null) {
                         metrics.uploaded(stored.body().length());
                     }
                 }));
+    }
+
+    private Upload newUpload(UploadSpec spec) {
+        CodingPause pause = codingPauses.computeIfAbsent(spec.diskClass(), _ -> new CodingPause(environment.nanos()));
+        return new Upload(environment, metrics, parityMemory, pause, new OutstandingBytes(copyBuffers), spec);
     }
 }

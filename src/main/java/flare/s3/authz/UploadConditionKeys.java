@@ -20,6 +20,7 @@ import flare.model.ObjectAttributes;
 import flare.model.ObjectExtras;
 import flare.model.ObjectInfo;
 import flare.model.ObjectKey;
+import flare.model.StorageClasses;
 import flare.model.UploadId;
 import flare.model.UploadRef;
 import flare.model.encryption.KmsKey;
@@ -31,7 +32,6 @@ import flare.s3.route.HeaderList;
 import flare.s3.route.ObjectRoute;
 import flare.s3.route.Operation;
 import flare.s3.route.S3Route;
-import flare.s3.route.StorageClass;
 import flare.s3.wire.S3Errors;
 import flare.s3.wire.S3Request;
 import flare.s3.wire.Services;
@@ -143,7 +143,7 @@ final class UploadConditionKeys {
     /** Returns a context for each CreateMultipartUpload request that could have produced these settings. */
     private List<RequestContext> candidates(RequestContext request, Settings settings) {
         ObjectExtras extras = settings.extras();
-        String storageClass = StorageClass.of(settings.attributes());
+        String storageClass = StorageClasses.of(settings.attributes());
         Optional<WrappedKey.Mode> encryption = extras.encryption().map(WrappedKey::mode);
         List<RequestContext> candidates = List.of(WriteConditionKeys.withLock(
                 WriteConditionKeys.withTags(request, extras.tags()), extras.lock(), settings.created()));
@@ -153,7 +153,7 @@ final class UploadConditionKeys {
             candidates = with(candidates, HeaderList.REDIRECT, redirect, false);
         }
         candidates =
-                with(candidates, HeaderList.STORAGE_CLASS, storageClass, storageClass.equals(StorageClass.STANDARD));
+                with(candidates, HeaderList.STORAGE_CLASS, storageClass, storageClass.equals(StorageClasses.STANDARD));
         if (extras.lock().legalHold().isEmpty()) {
             candidates = with(candidates, "object-lock-legal-hold", "OFF", true);
         }

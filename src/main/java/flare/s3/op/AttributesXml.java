@@ -4,9 +4,9 @@ import flare.metadata.Query.ObjectParts;
 import flare.model.Checksum;
 import flare.model.ObjectInfo;
 import flare.model.ObjectPart;
+import flare.model.StorageClasses;
 import flare.s3.op.AttributesHandler.Attribute;
 import flare.s3.op.AttributesHandler.Page;
-import flare.s3.route.StorageClass;
 import flare.s3.wire.XmlWriter;
 import java.util.List;
 import java.util.Set;
@@ -32,7 +32,7 @@ final class AttributesXml {
                 writeParts(out, page, parts);
             }
             if (requested.contains(Attribute.STORAGE_CLASS)) {
-                out.element("StorageClass", StorageClass.of(info.attributes()));
+                out.element("StorageClass", StorageClasses.of(info.attributes()));
             }
             if (requested.contains(Attribute.OBJECT_SIZE)) {
                 out.element("ObjectSize", Long.toString(info.size()));

@@ -2,6 +2,7 @@ package flare.s3.op;
 
 import flare.model.BucketInfo.DocumentKind;
 import flare.model.BucketRef;
+import flare.model.DiskClass;
 import flare.model.Fault;
 import flare.s3.authz.AuthorizedRequest;
 import flare.s3.web.WebsiteConfig;
@@ -17,7 +18,7 @@ import java.util.function.UnaryOperator;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 
 /**
- * Handlers for a bucket's tags, its import mark and its CORS, encryption, website and request payment configurations.
+ * Handlers for a bucket's tags, its disk class, its import mark and its CORS, encryption, website and request payment configurations.
  * Each document is parsed and serialized again before it is stored, so that only validated content is stored.
  */
 public final class BucketConfigHandlers {
@@ -87,6 +88,21 @@ public final class BucketConfigHandlers {
 
     public CompletionStage<HttpResponse> setRequestPayment(BucketRef bucket, AuthorizedRequest request) {
         return put(bucket, DocumentKind.REQUEST_PAYMENT, request, document -> paymentDocument(payer(document)), 200);
+    }
+
+    public CompletionStage<HttpResponse> diskClass(BucketRef bucket) {
+        return get(bucket, DocumentKind.DISK_CLASS, Fault.NO_SUCH_CONFIGURATION, "disk class");
+    }
+
+    public CompletionStage<HttpResponse> setDiskClass(BucketRef bucket, AuthorizedRequest request) {
+        return put(bucket, DocumentKind.DISK_CLASS, request, BucketConfigHandlers::normalizeClass, 200);
+    }
+
+    static byte[] normalizeClass(byte[] document) {
+        DiskClass kind = DiskClass.parse(XmlElement.parse(document, "DiskClassConfiguration")
+                .allowOnly("Class")
+                .value("Class"));
+        return XmlWriter.document("DiskClassConfiguration", out -> out.element("Class", kind.label()));
     }
 
     public CompletionStage<HttpResponse> importMark(BucketRef bucket) {

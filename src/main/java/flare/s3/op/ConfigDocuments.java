@@ -36,6 +36,7 @@ public final class ConfigDocuments {
             case "ownershipControls" -> AccessHandlers.document(AccessHandlers.parseOwnership(document));
             case "publicAccessBlock" -> AccessHandlers.document(AccessHandlers.parsePublicAccess(document));
             case "flare-feed" -> FeedHandlers.document(FeedHandlers.parse(document));
+            case "flare-class" -> BucketConfigHandlers.normalizeClass(document);
             case "website" -> WebsiteConfig.normalize(document);
             case "notification" -> NotificationXml.normalize(document);
             case "replication" -> {

@@ -39,6 +39,7 @@ public final class LifecycleHandlers {
     private final LifecycleDays days;
     private final MinioBehavior minio;
     private final DocumentBody bodies;
+    private final List<String> storageClasses;
 
     public LifecycleHandlers(BucketService service, BucketHandlers buckets, Settings settings, DocumentBody bodies) {
         this.service = service;
@@ -46,6 +47,7 @@ public final class LifecycleHandlers {
         this.days = new LifecycleDays(settings.lifecycle().day());
         this.minio = MinioBehavior.of(settings.s3());
         this.bodies = bodies;
+        this.storageClasses = settings.s3().storageClasses();
     }
 
     public CompletionStage<HttpResponse> get(BucketRef name) {
@@ -68,11 +70,21 @@ public final class LifecycleHandlers {
         return bodies.read(request).thenCompose(document -> {
             LifecycleRules rules =
                     LifecycleXml.parse(document, minimumSize, minio.has(MinioBehavior.Rule.LIFECYCLE_FORMS));
+            rules.transitions().forEach(action -> requireEnabled(action.storageClass()));
             return buckets.withBucket(
                             name,
                             bucket -> service.when(name.condition()).setLifecycle(bucket.id(), Optional.of(rules)))
                     .thenApply(done -> Responses.empty(200).addHeader(minimumSize(rules)));
         });
+    }
+
+    private void requireEnabled(String storageClass) {
+        if (!storageClasses.contains(storageClass)) {
+            throw new FlareException(
+                    Fault.NOT_IMPLEMENTED,
+                    "Transitions to " + storageClass
+                            + " are not enabled in flare.s3.storage-classes. Use STANDARD_IA instead");
+        }
     }
 
     public CompletionStage<HttpResponse> delete(BucketRef name) {

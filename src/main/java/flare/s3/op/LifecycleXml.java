@@ -46,7 +46,7 @@ final class LifecycleXml {
     private LifecycleXml() {}
 
     /**
-     * Parses the rules. Throws {@link FlareException} if they are invalid or use transitions (not implemented).
+     * Parses the rules. Throws {@link FlareException} if they are invalid.
      *
      * @param minio true to accept MinIO's forms and limits too
      */
@@ -92,13 +92,6 @@ final class LifecycleXml {
     }
 
     private static LifecycleRule rule(XmlElement rule, int maxKept, Supplier<String> newId) {
-        if (!rule.all("Transition").isEmpty()
-                || !rule.all("NoncurrentVersionTransition").isEmpty()) {
-            throw new FlareException(
-                    Fault.NOT_IMPLEMENTED,
-                    "Lifecycle transitions are not implemented, because all storage classes are stored the "
-                            + "same way. Remove the transitions from the rule");
-        }
         MinioLifecycle.rejectExtensions(rule);
         rule.allowOnly(
                 "ID",
@@ -107,6 +100,8 @@ final class LifecycleXml {
                 "Prefix",
                 "Expiration",
                 "NoncurrentVersionExpiration",
+                TransitionXml.CURRENT,
+                TransitionXml.NONCURRENT,
                 "AbortIncompleteMultipartUpload");
         Filter filter = filter(rule);
         Optional<Expiration> expiration = rule.child("Expiration").flatMap(LifecycleXml::expiration);
@@ -114,8 +109,9 @@ final class LifecycleXml {
                 rule.child("NoncurrentVersionExpiration").map(action -> noncurrent(action, maxKept));
         Optional<Integer> abort = rule.child("AbortIncompleteMultipartUpload")
                 .map(action -> days(action.allowOnly("DaysAfterInitiation").only("DaysAfterInitiation")));
-        if (expiration.isEmpty() && noncurrent.isEmpty() && abort.isEmpty()) {
-            throw XmlElement.malformed("The rule must have at least one expiration or abort action");
+        List<LifecycleRule.Transition> transitions = TransitionXml.parse(rule, expiration, noncurrent);
+        if (expiration.isEmpty() && noncurrent.isEmpty() && abort.isEmpty() && transitions.isEmpty()) {
+            throw XmlElement.malformed("The rule must have at least one expiration, transition or abort action");
         }
         boolean filtersByTagsOrSize = !filter.tags().isEmpty() || filter.isBySize();
         if (filtersByTagsOrSize && abort.isPresent()) {
@@ -129,7 +125,7 @@ final class LifecycleXml {
                 .filter(markers -> !parseBoolean(markers))
                 .isPresent();
         return new LifecycleRule(
-                id(rule, newId), isEnabled(rule), filter, expiration, noncurrent, abort, loneMarkersOff);
+                id(rule, newId), isEnabled(rule), filter, expiration, noncurrent, abort, loneMarkersOff, transitions);
     }
 
     private static FlareException incompatibleWithFilter(String action) {
@@ -280,7 +276,7 @@ final class LifecycleXml {
         return (int) days;
     }
 
-    private static long number(XmlElement element) {
+    static long number(XmlElement element) {
         String text = element.text().strip();
         if (!NUMBER.matcher(text).matches()) {
             throw XmlElement.malformed(element.name() + " must be an integer, but is '" + text + "'");
@@ -288,7 +284,7 @@ final class LifecycleXml {
         return Long.parseLong(text);
     }
 
-    private static Instant date(XmlElement element) {
+    static Instant date(XmlElement element) {
         String text = element.text().strip();
         Instant date;
         try {
@@ -327,6 +323,7 @@ final class LifecycleXml {
         }
         out.element("Status", rule.enabled() ? "Enabled" : "Disabled");
         writeExpiration(out, rule);
+        rule.transitions().forEach(action -> TransitionXml.write(out, action));
         rule.noncurrent().ifPresent(noncurrent -> {
             out.open("NoncurrentVersionExpiration");
             noncurrent.days().ifPresent(days -> out.element("NoncurrentDays", days.toString()));

@@ -3,7 +3,7 @@ package flare.s3.op;
 import flare.metadata.Query.ObjectPage;
 import flare.metadata.Query.VersionPage;
 import flare.model.ObjectInfo;
-import flare.s3.route.StorageClass;
+import flare.model.StorageClasses;
 import flare.s3.wire.Owners;
 import flare.s3.wire.XmlWriter;
 import java.nio.charset.StandardCharsets;
@@ -75,7 +75,7 @@ final class ListXml {
         checksum(out, object);
         out.element("Size", Long.toString(object.size()));
         owner.ifPresent(out::owner);
-        out.element("StorageClass", StorageClass.of(object.attributes()));
+        out.element("StorageClass", StorageClasses.of(object.attributes()));
     }
 
     /**
@@ -136,7 +136,7 @@ final class ListXml {
             out.etag(version.etag());
             checksum(out, version);
             out.element("Size", Long.toString(version.size()));
-            out.element("StorageClass", StorageClass.of(version.attributes()));
+            out.element("StorageClass", StorageClasses.of(version.attributes()));
         }
         out.owner(owner);
         if (detailed) {

@@ -7,9 +7,9 @@ import flare.model.BucketName;
 import flare.model.ObjectInfo;
 import flare.model.ObjectKey;
 import flare.model.PartInfo;
+import flare.model.StorageClasses;
 import flare.model.UploadId;
 import flare.model.UploadInfo;
-import flare.s3.route.StorageClass;
 import flare.s3.wire.Owners;
 import flare.s3.wire.Owners.Owner;
 import flare.s3.wire.XmlWriter;
@@ -56,7 +56,7 @@ final class MultipartXml {
             out.element("UploadId", page.upload().id().toString());
             out.person("Initiator", owner);
             out.owner(owner);
-            out.element("StorageClass", StorageClass.of(page.upload().attributes()));
+            out.element("StorageClass", StorageClasses.of(page.upload().attributes()));
             out.element("PartNumberMarker", Integer.toString(after));
             // As in S3, the marker is always present and is 0 on an empty page. Some clients page until it is 0.
             List<PartInfo> listed = page.parts();
@@ -127,7 +127,7 @@ final class MultipartXml {
                 Owner owner = owners.of(upload.extras().owner());
                 out.person("Initiator", owner);
                 out.owner(owner);
-                out.element("StorageClass", StorageClass.of(upload.attributes()));
+                out.element("StorageClass", StorageClasses.of(upload.attributes()));
                 out.element("Initiated", XmlWriter.iso(upload.created()));
                 checksum(out, upload);
                 out.close();

@@ -3,6 +3,7 @@ package flare.s3.route;
 import flare.http.Headers;
 import flare.model.Fault;
 import flare.model.FlareException;
+import flare.model.StorageClasses;
 import java.util.Collection;
 import java.util.List;
 import java.util.Set;
@@ -70,7 +71,7 @@ public final class AmzHeaders {
             rejectAutoExtract(headers);
         }
         headers.first(HeaderList.STORAGE_CLASS)
-                .filter(name -> !name.equals(StorageClass.STANDARD) && !storageClasses.contains(name))
+                .filter(name -> !name.equals(StorageClasses.STANDARD) && !storageClasses.contains(name))
                 .ifPresent(name -> {
                     throw new FlareException(
                                     Fault.INVALID_STORAGE_CLASS,

@@ -141,6 +141,15 @@ public enum BucketRoute implements S3Route {
             "DeleteBucketChangeFeed",
             Rule.by("flare-feed", "DELETE", "flare:Administer").withEtag()),
 
+    // The fast disks are shared by all buckets, so only administrators choose a class.
+    GET_CLASS("GetBucketDiskClass", Rule.by("flare-class", "GET", "s3:GetLifecycleConfiguration")),
+    PUT_CLASS(
+            "PutBucketDiskClass",
+            Rule.by("flare-class", "PUT", "flare:Administer").withEtag()),
+    DELETE_CLASS(
+            "DeleteBucketDiskClass",
+            Rule.by("flare-class", "DELETE", "flare:Administer").withEtag()),
+
     GET_IMPORT("GetBucketImport", Rule.by("flare-import", "GET", "flare:Replicate")),
     PUT_IMPORT("PutBucketImport", Rule.by("flare-import", "PUT", "flare:Replicate")),
     DELETE_IMPORT("DeleteBucketImport", Rule.by("flare-import", "DELETE", "flare:Replicate")),

@@ -1,6 +1,7 @@
 package flare.s3.route;
 
 import flare.http.Headers;
+import flare.model.StorageClasses;
 import flare.model.encryption.ServerEncryption;
 import flare.model.replica.ReplicaHeader;
 import java.util.List;
@@ -17,7 +18,7 @@ public final class HeaderList {
     /** The session token of temporary credentials. */
     public static final String SECURITY_TOKEN = "x-amz-security-token";
 
-    public static final String STORAGE_CLASS = "x-amz-storage-class";
+    public static final String STORAGE_CLASS = StorageClasses.HEADER;
     /** The location to which a static website redirects requests for the object. */
     public static final String REDIRECT = "x-amz-website-redirect-location";
 

@@ -7,10 +7,10 @@ import flare.model.Fault;
 import flare.model.FlareException;
 import flare.model.ObjectAttributes;
 import flare.model.ObjectInfo;
+import flare.model.StorageClasses;
 import flare.model.VersionId;
 import flare.model.text.EncodedWords;
 import flare.s3.route.HeaderList;
-import flare.s3.route.StorageClass;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -65,7 +65,7 @@ public final class ObjectHeaders {
             value.ifPresent(requested -> stored.put(name, requireValidValue(name, requested)));
         }
         stored.computeIfPresent("content-encoding", (name, value) -> withoutFraming(value));
-        stored.remove(HeaderList.STORAGE_CLASS, StorageClass.STANDARD);
+        stored.remove(HeaderList.STORAGE_CLASS, StorageClasses.STANDARD);
         requireRedirect(stored.getOrDefault(HeaderList.REDIRECT, "/"));
         Map<String, String> metadata = new HashMap<>();
         long bytes = 0;

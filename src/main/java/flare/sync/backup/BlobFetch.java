@@ -5,6 +5,7 @@ import flare.metadata.ClusterSettings;
 import flare.metadata.Command;
 import flare.metadata.Query;
 import flare.model.BlobId;
+import flare.model.DiskClass;
 import flare.model.Fault;
 import flare.model.FlareException;
 import flare.sync.backup.files.BackupKey;
@@ -18,6 +19,7 @@ import flare.util.io.IoReason;
 import flare.util.rocksdb.ScratchMap;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -127,10 +129,25 @@ public final class BlobFetch {
         }
     }
 
-    private static Optional<BlobId> findTarget(ScratchMap targets, Item.Id id) throws IOException {
+    private static Optional<BlobWrites.Target> findTarget(ScratchMap targets, Item.Id id) throws IOException {
         return Optional.ofNullable(targets.get(id.bytes()))
-                .map(target -> Item.Id.read(ByteBuffer.wrap(target)))
-                .map(target -> new BlobId(target.high(), target.low()));
+                .map(ByteBuffer::wrap)
+                .map(value -> {
+                    Item.Id blob = Item.Id.read(value);
+                    return new BlobWrites.Target(
+                            new BlobId(blob.high(), blob.low()),
+                            DiskClass.valueOf(
+                                    StandardCharsets.US_ASCII.decode(value).toString()));
+                });
+    }
+
+    private static byte[] encodeTarget(Query.ScannedSlice slice) {
+        byte[] blob = Item.Id.of(slice.latest()).bytes();
+        byte[] kind = slice.diskClass().name().getBytes(StandardCharsets.US_ASCII);
+        return ByteBuffer.allocate(blob.length + kind.length)
+                .put(blob)
+                .put(kind)
+                .array();
     }
 
     /**
@@ -155,7 +172,7 @@ public final class BlobFetch {
                             .computeIfAbsent(slice.position().version(), _ -> new ArrayList<>())
                             .add(slice.blob());
                 } else if (targets.get(origin) == null) {
-                    targets.put(origin, Item.Id.of(slice.latest()).bytes());
+                    targets.put(origin, encodeTarget(slice));
                     onRecorded.accept(slice);
                     count++;
                     bytes += slice.size();

@@ -3,6 +3,7 @@ package flare.sync.backup;
 import flare.metadata.ClusterSettings;
 import flare.metadata.Command;
 import flare.model.BlobId;
+import flare.model.DiskClass;
 import flare.model.Fault;
 import flare.model.FlareException;
 import flare.sync.backup.files.BundleReader;
@@ -30,8 +31,10 @@ final class BlobWrites implements ItemFetch.Receiver {
 
     /** Finds the blob that an item replaces. */
     interface Targets {
-        Optional<BlobId> find(Item.Id id) throws IOException;
+        Optional<Target> find(Item.Id id) throws IOException;
     }
+
+    record Target(BlobId blob, DiskClass diskClass) {}
 
     private record Write(long bytes, CompletionStage<Command.Done> result) {}
 
@@ -51,20 +54,21 @@ final class BlobWrites implements ItemFetch.Receiver {
 
     @Override
     public void receive(Item item, BundleReader bundle, long offset) throws IOException {
-        BlobId blob = targets.find(item.id()).orElseThrow();
+        Target target = targets.find(item.id()).orElseThrow();
         if (item.length() > MAX_BUFFERED_BYTES) {
-            stream(blob, item.length(), bundle, offset);
+            stream(target, item.length(), bundle, offset);
             return;
         }
         ByteString bytes = ByteString.fromArrayUnsafe(bundle.read(offset, (int) item.length()));
-        inFlight.add(new Write(item.length(), store.blobs().restore(blob, bytes, layout)));
+        inFlight.add(
+                new Write(item.length(), store.blobs().restore(target.blob(), bytes, layout.in(target.diskClass()))));
         bytesInFlight += item.length();
         while (bytesInFlight >= MAX_BYTES_IN_FLIGHT || inFlight.size() >= MAX_WRITES_IN_FLIGHT) {
             awaitOldest();
         }
     }
 
-    private void stream(BlobId blob, long length, BundleReader bundle, long offset) throws IOException {
+    private void stream(Target target, long length, BundleReader bundle, long offset) throws IOException {
         AtomicReference<@Nullable IOException> readFailure = new AtomicReference<>();
         Source<ByteString, NotUsed> bytes = Source.unfoldResource(
                 AtomicLong::new,
@@ -84,7 +88,7 @@ final class BlobWrites implements ItemFetch.Receiver {
                 },
                 _ -> {});
         try {
-            await(store.blobs().restore(blob, length, bytes, layout));
+            await(store.blobs().restore(target.blob(), length, bytes, layout.in(target.diskClass())));
         } catch (FlareException e) {
             IOException cause = readFailure.get();
             if (cause != null) {

@@ -48,7 +48,8 @@ public final class LifecycleBench {
             Optional.of(Lifecycles.afterDays(DAYS + 1)),
             Optional.empty(),
             Optional.empty(),
-            false)));
+            false,
+            List.of())));
 
     private LifecycleBench(StoredMetadata metadata) {
         this.metadata = metadata;

@@ -164,7 +164,7 @@ class LifecycleWorkerTest {
             Optional<Expiration> expiration,
             Optional<Noncurrent> noncurrent,
             Optional<Integer> abortDays) {
-        return new LifecycleRule("rule", true, filter, expiration, noncurrent, abortDays, false);
+        return new LifecycleRule("rule", true, filter, expiration, noncurrent, abortDays, false, List.of());
     }
 
     @Test
@@ -369,7 +369,8 @@ class LifecycleWorkerTest {
                         Optional.of(Lifecycles.afterDays(1)),
                         Optional.empty(),
                         Optional.empty(),
-                        false),
+                        false,
+                        List.of()),
                 noncurrent(3, null));
         pass(2);
         assertThat(versions()).extracting(info -> info.mark().deleteMarker()).containsExactly(true, false);
@@ -708,7 +709,8 @@ class LifecycleWorkerTest {
                         Optional.empty(),
                         Optional.empty(),
                         Optional.of(1),
-                        false),
+                        false,
+                        List.of()),
                 new LifecycleRule(
                         "long",
                         true,
@@ -716,7 +718,8 @@ class LifecycleWorkerTest {
                         Optional.empty(),
                         Optional.empty(),
                         Optional.of(30),
-                        false));
+                        false,
+                        List.of()));
         UploadId quick = upload("s");
         UploadId slow = upload("l");
         UploadId other = upload("other");
@@ -929,7 +932,8 @@ class LifecycleWorkerTest {
                             Optional.of(1 + random.nextInt(5)),
                             random.nextBoolean() ? Optional.empty() : Optional.of(1 + random.nextInt(3)))),
                     Optional.empty(),
-                    false));
+                    false,
+                    List.of()));
         }
         return Lifecycles.of(rules);
     }

@@ -200,7 +200,8 @@ class RunningTimeTest {
                 Optional.of(expiration),
                 Optional.empty(),
                 Optional.empty(),
-                false);
+                false,
+                List.of());
         metadata.execute(new Command.SetLifecycle(logs, Optional.of(Lifecycles.of(List.of(rule)))));
     }
 

@@ -3,6 +3,7 @@ package flare.data.health;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import flare.data.DataNode.DiskState;
+import flare.model.DiskClass;
 import flare.model.NodeId;
 import flare.model.NodeInfo;
 import flare.model.NodeState;
@@ -24,7 +25,8 @@ class NodeMapTest {
                 view(4, NodeState.ACTIVE, false, DiskState.FULL),
                 view(5, NodeState.DRAINING, true, DiskState.FULL)));
 
-        assertThat(map.fullNodes()).isEqualTo(1);
+        assertThat(map.fullNodes(DiskClass.DEFAULT)).isEqualTo(1);
+        assertThat(map.fullNodes(DiskClass.HDD)).isZero();
     }
 
     private static NodeView view(int id, NodeState state, boolean responding, DiskState disk) {

@@ -56,7 +56,8 @@ class CommandSpecsTest {
                             Optional.empty(),
                             Optional.of(new LifecycleRule.Noncurrent(Optional.empty(), Optional.of(kept))),
                             Optional.empty(),
-                            false);
+                            false,
+                            List.of());
                     Command<?> set = new Command.SetLifecycle(
                             new BucketId(1),
                             Optional.of(new LifecycleRules(List.of(rule), LifecycleRules.DEFAULT_MINIMUM_SIZE)));

@@ -211,9 +211,14 @@ final class EntryCodecTest {
     void outcomesSurviveARoundTrip() throws Exception {
         ReplicatedState model = new ModelState();
         long index = 0;
-        // The model has no history. HistoryModelTest checks the outcomes of those commands.
+        // The model has no history and no disk classes. HistoryModelTest checks the outcomes of the former.
         for (Golden golden : EnumSet.complementOf(EnumSet.of(
-                Golden.HISTORY, Golden.RESTORE_RULES, Golden.HISTORY_AUTHORS, Golden.KEPT_SETTINGS, Golden.PREFIXES))) {
+                Golden.HISTORY,
+                Golden.RESTORE_RULES,
+                Golden.HISTORY_AUTHORS,
+                Golden.KEPT_SETTINGS,
+                Golden.PREFIXES,
+                Golden.DISK_CLASSES))) {
             ReplicatedState.Position next = new ReplicatedState.Position(3, ++index);
             for (Outcome outcome :
                     model.apply(next, LogTime.of(1), golden.entry().commands())) {

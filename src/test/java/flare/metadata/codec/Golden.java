@@ -63,6 +63,7 @@ enum Golden {
     NAMED_KEYS("level-12-named-keys", GoldenNamedKeys::entry),
     ANNOUNCED_VERSION("level-13-announced-version", GoldenAnnouncedVersion::entry),
     VAULT("level-13-vault", GoldenVault::entry),
+    DISK_CLASSES("level-13-disk-classes", GoldenDiskClasses::entry),
     KEPT_SETTINGS("level-13-kept-settings", GoldenKeptSettings::entry),
     FETCHED_BLOB("level-13-fetched-blob", GoldenFetchedBlob::entry),
     LDAP("level-13-ldap", GoldenLdap::entry),

@@ -43,7 +43,8 @@ final class GoldenBucketSettings {
                 Optional.of(Lifecycles.afterDays(30)),
                 Optional.empty(),
                 Optional.empty(),
-                loneMarkersOff);
+                loneMarkersOff,
+                List.of());
         return new Command.SetLifecycle(BUCKET, Optional.of(Lifecycles.of(List.of(rule))));
     }
 

@@ -90,7 +90,8 @@ final class GoldenLifecycle {
                                 Optional.of(Lifecycles.afterDays(30)),
                                 Optional.of(new Noncurrent(Optional.of(3), Optional.of(2))),
                                 Optional.empty(),
-                                false),
+                                false,
+                                List.of()),
                         new LifecycleRule(
                                 "date",
                                 false,
@@ -99,7 +100,8 @@ final class GoldenLifecycle {
                                         Optional.empty(), Optional.of(Instant.ofEpochSecond(86_400)), false)),
                                 Optional.empty(),
                                 Optional.of(7),
-                                false),
+                                false,
+                                List.of()),
                         new LifecycleRule(
                                 "markers",
                                 true,
@@ -112,7 +114,8 @@ final class GoldenLifecycle {
                                 Optional.of(new Expiration(Optional.empty(), Optional.empty(), true)),
                                 Optional.empty(),
                                 Optional.empty(),
-                                false)),
+                                false,
+                                List.of())),
                 "varies_by_storage_class");
     }
 }

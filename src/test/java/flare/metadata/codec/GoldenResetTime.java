@@ -60,7 +60,14 @@ final class GoldenResetTime {
     static EntryCodec.Entry entry() {
         long clockMillis = GoldenEntry.STAMP_MILLIS - Duration.ofDays(1).toMillis();
         LifecycleRule rule = new LifecycleRule(
-                "rule", true, Lifecycles.prefix(""), Optional.empty(), Optional.empty(), Optional.of(7), false);
+                "rule",
+                true,
+                Lifecycles.prefix(""),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.of(7),
+                false,
+                List.of());
         List<Command<?>> commands = List.of(
                 new Command.CreateBucket(new BucketName("before")),
                 new Command.SetLifecycle(new BucketId(2), Optional.of(Lifecycles.of(List.of(rule)))),

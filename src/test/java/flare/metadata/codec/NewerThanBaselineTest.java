@@ -7,9 +7,11 @@ import com.tngtech.archunit.core.domain.JavaFieldAccess;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import flare.config.PlacementSettings.Strategy;
+import flare.metadata.Command;
 import flare.metadata.Command.WorkerAction;
 import flare.metadata.FeatureLevel;
 import flare.metadata.wire.Operation;
+import flare.model.BucketId;
 import flare.model.BucketInfo.DocumentKind;
 import flare.model.ChecksumAlgorithm;
 import flare.model.Fault;
@@ -18,7 +20,9 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.Collection;
+import java.util.EnumSet;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -64,10 +68,14 @@ class NewerThanBaselineTest {
         // These enums have no feature levels. A new value must add one, and the command specs must check it.
         assertThat(known)
                 .containsAll(names(NodeState.values()))
-                .containsAll(names(DocumentKind.values()))
+                .containsAll(names(EnumSet.complementOf(EnumSet.of(DocumentKind.DISK_CLASS))
+                        .toArray(DocumentKind[]::new)))
                 .containsAll(names(ChecksumAlgorithm.values()))
                 .containsAll(names(WorkerAction.values()))
                 .containsAll(names(Strategy.values()));
+        Command.SetDocument diskClass =
+                new Command.SetDocument(new BucketId(1), DocumentKind.DISK_CLASS, Optional.empty());
+        assertThat(CommandSpecs.of(diskClass).level(diskClass)).isGreaterThan(LEVEL);
     }
 
     @Test

@@ -60,7 +60,8 @@ class DeletedRowsTest {
             Optional.of(Lifecycles.afterDays(1)),
             Optional.empty(),
             Optional.empty(),
-            false)));
+            false,
+            List.of())));
 
     @TempDir
     Path directory;

@@ -7,6 +7,7 @@ import flare.metadata.Query;
 import flare.metadata.WorkerCursor;
 import flare.model.BlobId;
 import flare.model.ChunkId;
+import flare.model.DiskClass;
 import flare.model.Fault;
 import flare.model.layout.Coding;
 import flare.model.layout.Shard;
@@ -129,6 +130,7 @@ final class ModelSuccessors {
         ModelBlobs.Blob blob = state.blobs.get(id);
         Optional<Coding> coding =
                 state.blobs.get(latest(id)).chunks.get(0).shard().map(Shard::coding);
-        return new Query.ScannedSlice(position, id, blob.size, blob.count, latest(id), coding, origin(id));
+        return new Query.ScannedSlice(
+                position, id, blob.size, blob.count, latest(id), coding, origin(id), DiskClass.DEFAULT, false);
     }
 }

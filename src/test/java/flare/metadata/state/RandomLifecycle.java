@@ -54,7 +54,8 @@ final class RandomLifecycle {
                 Optional.of(Lifecycles.afterDays(1 + random.nextInt(3))),
                 Optional.of(new Noncurrent(Optional.of(1), Optional.of(1))),
                 random.nextBoolean() ? Optional.of(2) : Optional.empty(),
-                false)));
+                false,
+                List.of())));
     }
 
     private Command<?> expire(long term) {

@@ -62,7 +62,8 @@ final class RandomWrites {
             Optional.of(Lifecycles.afterDays(1)),
             Optional.empty(),
             Optional.empty(),
-            false)));
+            false,
+            List.of())));
 
     private final Random random;
     private final SteppedState state;

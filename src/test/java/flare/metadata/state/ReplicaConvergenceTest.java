@@ -42,7 +42,8 @@ class ReplicaConvergenceTest {
             Optional.of(Lifecycles.afterDays(1)),
             Optional.empty(),
             Optional.empty(),
-            false)));
+            false,
+            List.of())));
 
     /** Every state that a version has had on any site. Each can be delivered at any later time. */
     private final List<ObjectInfo> sent = new ArrayList<>();

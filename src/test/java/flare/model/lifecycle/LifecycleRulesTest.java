@@ -64,7 +64,14 @@ class LifecycleRulesTest {
     @Test
     void earliestEnabledRuleWins() {
         LifecycleRule off = new LifecycleRule(
-                "off", false, ALL, Optional.of(Lifecycles.afterDays(1)), Optional.empty(), Optional.empty(), false);
+                "off",
+                false,
+                ALL,
+                Optional.of(Lifecycles.afterDays(1)),
+                Optional.empty(),
+                Optional.empty(),
+                false,
+                List.of());
         LifecycleRules rules = Lifecycles.of(
                 List.of(named("late", expiring(ALL, 9)), named("early", expiring(Lifecycles.prefix("logs/"), 3)), off));
         Due due = rules.ofCurrent(version(), DAYS).orElseThrow();
@@ -86,7 +93,8 @@ class LifecycleRulesTest {
                 Optional.empty(),
                 Optional.of(new Noncurrent(Optional.of(2), Optional.of(3))),
                 Optional.empty(),
-                false)));
+                false,
+                List.of())));
         Instant since = Instant.parse("2026-05-01T12:00:00Z");
         assertThat(rules.ofNoncurrent(version(), since, 2, DAYS)).isEmpty();
         assertThat(rules.ofNoncurrent(version(), since, 3, DAYS).map(Due::at))
@@ -109,8 +117,8 @@ class LifecycleRulesTest {
 
     @Test
     void rejectsRulesWithMissingOrConflictingActions() {
-        assertThatThrownBy(() ->
-                        new LifecycleRule("r", true, ALL, Optional.empty(), Optional.empty(), Optional.empty(), false))
+        assertThatThrownBy(() -> new LifecycleRule(
+                        "r", true, ALL, Optional.empty(), Optional.empty(), Optional.empty(), false, List.of()))
                 .isInstanceOf(IllegalArgumentException.class);
         assertThatThrownBy(() -> new Expiration(Optional.of(1), Optional.of(WRITTEN), false))
                 .isInstanceOf(IllegalArgumentException.class);
@@ -196,7 +204,8 @@ class LifecycleRulesTest {
     }
 
     private static LifecycleRule rule(Filter filter, Expiration expiration) {
-        return new LifecycleRule("r", true, filter, Optional.of(expiration), Optional.empty(), Optional.empty(), false);
+        return new LifecycleRule(
+                "r", true, filter, Optional.of(expiration), Optional.empty(), Optional.empty(), false, List.of());
     }
 
     private static LifecycleRule named(String id, LifecycleRule rule) {
@@ -207,7 +216,8 @@ class LifecycleRulesTest {
                 rule.expiration(),
                 rule.noncurrent(),
                 rule.abortUploadsAfterDays(),
-                false);
+                false,
+                List.of());
     }
 
     private static Optional<Instant> current(LifecycleRule rule, Version version) {

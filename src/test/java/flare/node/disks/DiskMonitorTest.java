@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import flare.config.Settings;
+import flare.model.DiskClass;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -27,6 +28,7 @@ class DiskMonitorTest {
                         registry,
                         Settings.load("flare.data.reserve = 0").data(),
                         root.resolve("state"),
+                        _ -> DiskClass.DEFAULT,
                         Mount::of,
                         path -> checker.complete(Thread.currentThread()),
                         () -> true,

@@ -6,6 +6,7 @@ import flare.data.DataNodes;
 import flare.metadata.ClusterState;
 import flare.metadata.Query;
 import flare.model.ChunkId;
+import flare.model.DiskClass;
 import flare.model.NodeId;
 import flare.model.NodeInfo;
 import flare.model.layout.ChunkRecord;
@@ -159,15 +160,21 @@ final class CopyTargets {
         }
 
         private List<NodeId> place(ChunkRecord chunk, Optional<Stripe> stripe, ExcludedNodes excluded) {
+            Placement inClass = placement.in(
+                    Stream.concat(chunk.nodes().stream(), stripe.stream().flatMap(all -> all.nodes().stream()))
+                            .flatMap(holder -> Stream.ofNullable(nodes.get(holder)))
+                            .map(NodeInfo::diskClass)
+                            .findFirst()
+                            .orElse(DiskClass.DEFAULT));
             if (stripe.isEmpty()) {
-                return metadata.await(placement.place(chunk.id(), 1, excluded));
+                return metadata.await(inClass.place(chunk.id(), 1, excluded));
             }
             ChunkId first = stripe.get().id();
             int zoneLimit = policy.zoneLimit(stripe.get().coding());
-            List<NodeId> placed = metadata.await(placement.placeStripe(first, 1, zoneLimit, excluded));
+            List<NodeId> placed = metadata.await(inClass.placeStripe(first, 1, zoneLimit, excluded));
             return placed.isEmpty()
                     ? metadata.await(
-                            placement.placeStripe(first, 1, excluded.holders().size() + 1, excluded))
+                            inClass.placeStripe(first, 1, excluded.holders().size() + 1, excluded))
                     : placed;
         }
     }

@@ -8,7 +8,7 @@ import flare.model.NodeInfo;
 import flare.model.NodeState;
 import flare.model.layout.ChunkRecord;
 import flare.model.layout.Stripe;
-import flare.placement.RebalancePlan;
+import flare.placement.ClassPlans;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -43,7 +43,7 @@ final class ExcessCopies {
     }
 
     /** Verifies all copies in parallel and drops the excess. Returns the chunks that have no excess left. */
-    Set<ChunkId> trim(List<RepairItem> items, Map<NodeId, NodeInfo> nodes, RebalancePlan plan) {
+    Set<ChunkId> trim(List<RepairItem> items, Map<NodeId, NodeInfo> nodes, ClassPlans plans) {
         List<ChunkRecord> chunks = items.stream().map(RepairItem::chunk).toList();
         Map<ChunkId, Stripe> stripes = copier.stripesOf(chunks);
         Map<ChunkId, Set<NodeId>> good = copier.checks().goodNodes(chunks);
@@ -52,7 +52,7 @@ final class ExcessCopies {
             ChunkRecord chunk = item.chunk();
             Stripe stripe = stripes.get(chunk.id());
             Function<List<NodeId>, NodeId> surplus = copies -> stripe == null
-                    ? plan.chooseSurplusCopy(chunk, copies, item.wanted())
+                    ? plans.of(copies).chooseSurplusCopy(chunk, copies, item.wanted())
                     : closestToOtherShards(chunk, copies, stripe, nodes);
             spares.addAll(redundantCopies(item, good.getOrDefault(chunk.id(), Set.of()), nodes, surplus));
         }

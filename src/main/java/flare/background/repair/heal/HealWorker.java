@@ -14,7 +14,7 @@ import flare.model.NodeInfo;
 import flare.model.NodeState;
 import flare.model.layout.ChunkRecord;
 import flare.model.text.Plurals;
-import flare.placement.RebalancePlan;
+import flare.placement.ClassPlans;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -285,7 +285,7 @@ public final class HealWorker implements Worker {
         Optional<ClusterState> cluster = metadata.read(new Query.GetCluster());
         int wanted = cluster.map(state -> state.settings().wantedCopies()).orElse(Integer.MAX_VALUE);
         Strategy strategy = Rebalance.strategy(cluster).orElse(Strategy.ROUND_ROBIN);
-        RebalancePlan plan = Rebalance.plan(strategy, usages, node -> true, checks.disks());
+        ClassPlans plan = Rebalance.plan(strategy, usages, node -> true, checks.disks());
         Map<NodeId, NodeInfo> nodes = nodes(usages);
         List<Query.RepairItem> upToDate = due.stream()
                 .filter(item -> item.chunk().shard().isPresent() || item.wanted() >= wanted)

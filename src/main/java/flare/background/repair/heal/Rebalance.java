@@ -13,6 +13,7 @@ import flare.model.NodeId;
 import flare.model.NodeInfo;
 import flare.model.NodeState;
 import flare.placement.Candidate;
+import flare.placement.ClassPlans;
 import flare.placement.RebalancePlan;
 import java.util.List;
 import java.util.Optional;
@@ -20,6 +21,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /** Reports on rebalancing, and starts or cancels it. */
 public final class Rebalance {
@@ -93,14 +95,15 @@ public final class Rebalance {
 
     private static RebalanceReport report(
             Query.WorkerState stored, long returns, Optional<Strategy> strategy, List<Query.NodeUsage> usages) {
-        RebalancePlan plan = plan(strategy.orElse(Strategy.ROUND_ROBIN), usages, node -> true, node -> "");
+        ClassPlans plans = plan(strategy.orElse(Strategy.ROUND_ROBIN), usages, node -> true, node -> "");
         State state = stored.paused() ? State.CALLED_OFF : isBalanced(stored, returns) ? State.BALANCED : State.MOVING;
         List<NodeFill> nodes = usages.stream()
                 .filter(usage -> usage.node().state() == NodeState.ACTIVE)
                 .map(usage -> new NodeFill(
                         usage.node().id().value(),
                         usage.bytes(),
-                        plan.shareBytes(usage.node().id())))
+                        plans.of(List.of(usage.node().id()))
+                                .shareBytes(usage.node().id())))
                 .toList();
         return new RebalanceReport(state, nodes);
     }
@@ -110,9 +113,9 @@ public final class Rebalance {
     }
 
     /** Creates a plan for the ACTIVE nodes. {@code usable} tests whether a node can accept copies now. */
-    static RebalancePlan plan(
+    static ClassPlans plan(
             Strategy strategy, List<Query.NodeUsage> usages, Predicate<NodeId> usable, Function<NodeId, String> disks) {
-        return new RebalancePlan(
+        return new ClassPlans(
                 strategy,
                 usages.stream()
                         .filter(usage -> usage.node().state() == NodeState.ACTIVE)
@@ -125,9 +128,13 @@ public final class Rebalance {
                                             disks.apply(node.id()),
                                             node.weight(),
                                             usable.test(node.id()),
-                                            false),
+                                            false,
+                                            node.diskClass()),
                                     usage.bytes());
                         })
-                        .toList());
+                        .toList(),
+                usages.stream()
+                        .map(Query.NodeUsage::node)
+                        .collect(Collectors.toMap(NodeInfo::id, NodeInfo::diskClass)));
     }
 }

@@ -18,6 +18,7 @@ import flare.model.NodeState;
 import flare.model.layout.ChunkRecord;
 import flare.model.layout.CodingPolicy;
 import flare.model.layout.Stripe;
+import flare.placement.ClassPlans;
 import flare.placement.RebalancePlan;
 import flare.placement.RebalancePlan.Move;
 import java.util.ArrayList;
@@ -167,7 +168,7 @@ public final class RebalanceWorker implements Worker {
         if (!leaving.isEmpty()) {
             blocked = "node " + leaving.get(0).node().id() + " still has copies that cannot be moved now";
         }
-        RebalancePlan plan = Rebalance.plan(strategy.get(), usages, usableNodes::contains, conditions.disks());
+        ClassPlans plan = Rebalance.plan(strategy.get(), usages, usableNodes::contains, conditions.disks());
         CodingPolicy coding = cluster.orElseThrow().settings().coding();
         long bytes = backoff.timed(() -> walk(plan, coding, usages));
         return atEnd ? endWalk(plan, bytes) : StepBudget.copied(settings, bytes);
@@ -217,11 +218,11 @@ public final class RebalanceWorker implements Worker {
     }
 
     /** Scans one page and returns the bytes moved. */
-    private long walk(RebalancePlan plan, CodingPolicy coding, List<Query.NodeUsage> usages) {
+    private long walk(ClassPlans plan, CodingPolicy coding, List<Query.NodeUsage> usages) {
         atEnd = false;
         List<ChunkRecord> page = metadata.read(new Query.ScanChunks(after, StepBudget.pageSize(settings)));
         left = plan.surplusCopies(
-                usages.stream().mapToLong(Query.NodeUsage::copies).sum());
+                usages.stream().collect(Collectors.toMap(usage -> usage.node().id(), Query.NodeUsage::copies)));
         List<Move> moves = new ArrayList<>();
         StepBudget budget = new StepBudget(settings);
         // Plan each stripe at its last shard, so that the scan position is never inside a stripe.
@@ -235,7 +236,9 @@ public final class RebalanceWorker implements Worker {
                 continue;
             }
             after = Optional.of(chunk.id());
-            Optional<Move> next = stripe == null ? plan.move(chunk) : planStripe(plan, stripe, coding);
+            Optional<Move> next = stripe == null
+                    ? plan.of(chunk.nodes()).move(chunk)
+                    : planStripe(plan.of(stripe.nodes()), stripe, coding);
             next.ifPresent(move -> {
                 moves.add(move);
                 budget.add(move.chunk());
@@ -257,7 +260,7 @@ public final class RebalanceWorker implements Worker {
         return plan.move(stripe, zoneLimit);
     }
 
-    private Step endWalk(RebalancePlan plan, long bytes) {
+    private Step endWalk(ClassPlans plan, long bytes) {
         boolean moved = movedInWalk > 0;
         // Back off if a move failed, because each immediate retry could transfer the whole chunk again.
         String obstacle = blocked.isEmpty() && !moved

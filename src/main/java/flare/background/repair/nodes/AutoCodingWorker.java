@@ -9,6 +9,7 @@ import flare.metadata.ClusterSettings;
 import flare.metadata.ClusterState;
 import flare.metadata.Command;
 import flare.metadata.Query;
+import flare.model.DiskClass;
 import flare.model.NodeId;
 import flare.model.NodeInfo;
 import flare.model.NodeState;
@@ -80,7 +81,7 @@ public final class AutoCodingWorker implements Worker {
 
     private void widen(ClusterSettings settings) {
         CodingPolicy policy = settings.coding();
-        List<Query.NodeUsage> nodes = metadata.read(new Query.ListNodes());
+        List<Query.NodeUsage> nodes = Query.NodeUsage.inClass(metadata.read(new Query.ListNodes()), DiskClass.DEFAULT);
         trackChanges(nodes);
         ActiveDisks disks = new ActiveDisks(nodes.stream()
                 .map(usage -> toDisk(usage, views.apply(usage.node().id())))

@@ -62,7 +62,13 @@ public final class NodeAdmission {
             String effectiveZone = zone.isEmpty() ? DefaultZone.of(url, nodes.join()) : zone;
             double effectiveWeight = weight.orElseGet(() -> defaultWeight(health, cluster.join(), nodes.join()));
             return CommitLimit.submitAdmin(
-                    metadata, new Command.AddNode(health.uuid(), url, effectiveZone, effectiveWeight));
+                    metadata,
+                    new Command.AddNode(
+                            health.uuid(),
+                            url,
+                            effectiveZone,
+                            effectiveWeight,
+                            health.slot().diskClass().ifDeclared()));
         });
     }
 

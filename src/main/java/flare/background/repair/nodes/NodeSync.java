@@ -9,6 +9,8 @@ import flare.metadata.ClusterState;
 import flare.metadata.Command;
 import flare.metadata.Query;
 import flare.metadata.StoreFlag;
+import flare.model.DiskClass;
+import flare.model.Fault;
 import flare.model.FlareException;
 import flare.model.Machine;
 import flare.model.NodeId;
@@ -35,6 +37,7 @@ import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -63,6 +66,7 @@ public final class NodeSync implements Worker {
     private final Distrust distrust;
     private final Duration interval;
     private final Set<String> notes = new LinkedHashSet<>();
+    private final Set<String> classProblems = new LinkedHashSet<>();
     private final Map<NodeId, String> distrusted = new HashMap<>();
     /** LOST nodes with a restored disk, which only an operator may reactivate. */
     private final Set<NodeId> heldBack = new HashSet<>();
@@ -93,6 +97,7 @@ public final class NodeSync implements Worker {
     @Override
     public Step step() {
         notes.clear();
+        classProblems.clear();
         distrusted.clear();
         Map<UUID, NodeInfo> recorded = new HashMap<>();
         Set<URI> urls = new LinkedHashSet<>(configured.get());
@@ -113,7 +118,7 @@ public final class NodeSync implements Worker {
         long members = recorded.values().stream()
                 .filter(node -> node.state() != NodeState.REMOVED)
                 .count();
-        boolean settled = notes.isEmpty() && distrusted.isEmpty() && urls.size() == members;
+        boolean settled = notes.isEmpty() && classProblems.isEmpty() && distrusted.isEmpty() && urls.size() == members;
         return settled ? Step.Idle.untilChange(interval) : new Step.Idle(interval);
     }
 
@@ -203,6 +208,13 @@ public final class NodeSync implements Worker {
                         + "; these addresses belong to the same process, so Flare uses " + response.url());
             }
             update(known, response);
+            DataNode.Slot slot = response.health().slot();
+            if (!slot.equals(DataNode.Slot.NONE) && slot.diskClass() != known.diskClass()) {
+                classProblems.add(
+                        "node " + known.id() + " (" + slot.directory() + ") stays in the "
+                                + known.diskClass().label()
+                                + " class, with which it joined. Correct flare.hdd-disks or flare.ssd-disks, or drain the disk and add it empty");
+            }
         }
     }
 
@@ -223,7 +235,18 @@ public final class NodeSync implements Worker {
 
     private @Nullable NodeInfo add(UUID uuid, Response response, double weight) {
         String zone = DefaultZone.of(response.url(), metadata.nodes());
-        NodeId id = metadata.submit(new Command.AddNode(uuid, response.url(), zone, weight));
+        Optional<DiskClass> declared = response.health().slot().diskClass().ifDeclared();
+        NodeId id;
+        try {
+            id = metadata.submit(new Command.AddNode(uuid, response.url(), zone, weight, declared));
+        } catch (FlareException e) {
+            if (declared.isEmpty() || e.fault() == Fault.UNAVAILABLE) {
+                throw e;
+            }
+            classProblems.add("the disk " + response.health().slot().directory() + " at " + response.url()
+                    + " is not added: " + e.getMessage());
+            return null;
+        }
         changes++;
         return metadata.nodes().stream()
                 .filter(node -> node.id().equals(id))
@@ -327,8 +350,9 @@ public final class NodeSync implements Worker {
 
     @Override
     public Stats stats() {
-        Optional<String> alarm = distrusted.entrySet().stream()
-                .map(entry -> "node " + entry.getKey() + ": " + entry.getValue())
+        Optional<String> alarm = Stream.concat(
+                        distrusted.entrySet().stream().map(entry -> "node " + entry.getKey() + ": " + entry.getValue()),
+                        classProblems.stream())
                 .sorted()
                 .reduce((a, b) -> a + "; " + b);
         return new Stats(changes, 0, String.join("; ", notes), alarm.map(Alarm::other));

@@ -10,6 +10,7 @@ import flare.metadata.Query;
 import flare.metadata.RecodeProgress;
 import flare.metadata.StoreFlag;
 import flare.metadata.WorkerCursor;
+import flare.model.DiskClass;
 import flare.model.NodeId;
 import flare.model.NodeState;
 import flare.model.layout.ActiveDisks;
@@ -83,7 +84,7 @@ public final class ProtectionWorker implements Worker {
         ClusterSettings current = cluster.get().settings();
         ProtectionGoal goal = configured.withoutChosen(metadata, current);
 
-        List<Query.NodeUsage> usages = metadata.read(new Query.ListNodes());
+        List<Query.NodeUsage> usages = Query.NodeUsage.inClass(metadata.read(new Query.ListNodes()), DiskClass.DEFAULT);
         List<ActiveDisks.Node> all = usages.stream()
                 .map(usage -> AutoCodingWorker.toDisk(
                         usage, nodes.views().apply(usage.node().id())))

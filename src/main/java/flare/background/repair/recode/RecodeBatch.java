@@ -5,7 +5,6 @@ import flare.metadata.Query;
 import flare.model.BlobId;
 import flare.model.layout.BlobRewrite;
 import flare.model.layout.Coding;
-import flare.model.layout.CodingPolicy;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -19,17 +18,20 @@ import java.util.Set;
  * @param rewrites one slice for each blob to rewrite
  * @param lost the successors that can no longer be read, and are rewritten from their predecessors
  * @param next the position after the batch, or empty if the batch ends the scan
+ * @param target the settings of the disk class that receives all rewrites
  */
 record RecodeBatch(
         List<Query.ScannedSlice> slices,
         List<Query.ScannedSlice> rewrites,
         Set<BlobId> lost,
-        Optional<Query.SlicePosition> next) {
+        Optional<Query.SlicePosition> next,
+        ClusterSettings target) {
 
     /** Takes the work from the start of a page. A blob that exceeds {@code maxBytes} forms a batch of its own. */
     static RecodeBatch of(
             Query.SlicePage page,
-            CodingPolicy policy,
+            RecodeJob job,
+            ClusterSettings cluster,
             Set<BlobId> skipped,
             Set<BlobId> lost,
             int maxBlobs,
@@ -37,18 +39,25 @@ record RecodeBatch(
         List<Query.ScannedSlice> slices = new ArrayList<>();
         Map<BlobId, Query.ScannedSlice> rewrites = new LinkedHashMap<>();
         long bytes = 0;
+        ClusterSettings target = cluster;
         for (Query.ScannedSlice slice : page.slices()) {
             boolean restores = lost.contains(slice.latest()) && !slice.latest().equals(slice.blob());
-            boolean rewrite = restores || needsRewrite(slice, policy);
-            if ((skipped.contains(slice.latest()) && !restores)
+            boolean rewrite = restores || job.needsRewrite(slice, cluster);
+            if (!job.covers(slice)
+                    || (skipped.contains(slice.latest()) && !restores)
                     || (!rewrite && slice.latest().equals(slice.blob()))) {
                 continue;
             }
             if (rewrite && !rewrites.containsKey(slice.latest())) {
                 bytes += slice.size();
-                if (!rewrites.isEmpty() && (rewrites.size() == maxBlobs || bytes > maxBytes)) {
-                    return new RecodeBatch(slices, List.copyOf(rewrites.values()), lost, Optional.of(slice.position()));
+                if (!rewrites.isEmpty()
+                        && (rewrites.size() == maxBlobs
+                                || bytes > maxBytes
+                                || !job.target(slice, cluster).equals(target))) {
+                    return new RecodeBatch(
+                            slices, List.copyOf(rewrites.values()), lost, Optional.of(slice.position()), target);
                 }
+                target = job.target(slice, cluster);
                 rewrites.put(slice.latest(), slice);
             } else if (restores) {
                 rewrites.put(slice.latest(), slice);
@@ -61,16 +70,12 @@ record RecodeBatch(
                         .map(Query.ScannedSlice::position)
                         .reduce((earlier, later) -> later)
                         .map(last -> new Query.SlicePosition(last.version(), last.slice() + 1)));
-        return new RecodeBatch(slices, List.copyOf(rewrites.values()), lost, next);
+        return new RecodeBatch(slices, List.copyOf(rewrites.values()), lost, next, target);
     }
 
     BlobRewrite request(Query.ScannedSlice slice) {
         return new BlobRewrite(
                 slice.latest(), lost.contains(slice.latest()) ? slice.blob() : slice.latest(), slice.size());
-    }
-
-    static boolean needsRewrite(Query.ScannedSlice slice, CodingPolicy policy) {
-        return !slice.coding().equals(policy.schemeFor(slice.size()));
     }
 
     /** Returns the disk space for each byte of a blob that has the given scheme, or that is replicated. */
@@ -82,9 +87,11 @@ record RecodeBatch(
         return rewrites.stream().mapToLong(Query.ScannedSlice::size).sum();
     }
 
-    /** Returns true if any of the blobs will use more disk space after its rewrite. */
-    boolean needsMoreSpace(ClusterSettings cluster) {
-        double factor = spaceFactor(cluster.coding().scheme(), cluster);
-        return rewrites.stream().anyMatch(slice -> spaceFactor(slice.coding(), cluster) < factor);
+    /** Returns true if any of the blobs will use more space in the target class after its rewrite. */
+    boolean needsMoreSpace() {
+        double factor = spaceFactor(target.coding().scheme(), target);
+        return rewrites.stream()
+                .anyMatch(slice -> target.resolve(slice.diskClass()) != target.diskClass()
+                        || spaceFactor(slice.coding(), target) < factor);
     }
 }

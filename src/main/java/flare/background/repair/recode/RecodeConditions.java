@@ -71,7 +71,8 @@ public final class RecodeConditions {
         this.nanoTime = nanoTime;
     }
 
-    Obstacle obstacle(ClusterSettings cluster, RecodeBatch batch) {
+    Obstacle obstacle(RecodeBatch batch) {
+        ClusterSettings cluster = batch.target();
         if (metadata.isPaused(WorkerCursor.RECLAIM)) {
             return Obstacle.RESTORED;
         }
@@ -89,7 +90,7 @@ public final class RecodeConditions {
         }
         long nodeBytes =
                 batch.bytes() / cluster.coding().scheme().map(Coding::data).orElse(1);
-        double freeShare = batch.needsMoreSpace(cluster) ? FREE_SHARE_WHEN_GROWING : FREE_SHARE;
+        double freeShare = batch.needsMoreSpace() ? FREE_SHARE_WHEN_GROWING : FREE_SHARE;
         List<NodeView> withSpace = nodes.get().stream()
                 .filter(NodeView::usable)
                 .filter(node -> hasSpace(node.space(), nodeBytes, freeShare))
@@ -139,7 +140,10 @@ public final class RecodeConditions {
                 < STUCK_INTERVALS * settings.interval().toNanos();
     }
 
-    private boolean canWrite(ClusterSettings cluster, List<NodeView> targets) {
+    private boolean canWrite(ClusterSettings cluster, List<NodeView> usable) {
+        List<NodeView> targets = usable.stream()
+                .filter(view -> view.node().diskClass() == cluster.diskClass())
+                .toList();
         List<String> zones = targets.stream().map(view -> view.node().zone()).toList();
         return cluster.coding()
                 .scheme()

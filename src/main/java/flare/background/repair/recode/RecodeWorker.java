@@ -16,7 +16,6 @@ import flare.model.ChunkId;
 import flare.model.Fault;
 import flare.model.FlareException;
 import flare.model.layout.BlobRewrite;
-import flare.model.layout.CodingPolicy;
 import flare.model.text.Durations;
 import flare.telemetry.CrashPoint;
 import java.time.Duration;
@@ -39,7 +38,7 @@ import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 
 /**
- * Rewrites the blobs of all versions that are not stored in the current scheme (invariant E7). It runs only after it
+ * Rewrites the blobs that its {@link RecodeJob} selects (invariant E7). It runs only after it
  * has been started. Each step rewrites a few blobs, switches their slices, and saves its position. Repeating a step
  * is harmless, because the metadata shows which blobs already have a successor.
  */
@@ -78,6 +77,7 @@ public final class RecodeWorker implements Worker {
             BiFunction<Set<ChunkId>, Integer, CompletionStage<List<Referent>>> referents) {}
 
     private final BlockingMetadata metadata;
+    private final RecodeJob job;
     private final Services services;
     private final RepairSettings settings;
     private final LongSupplier nanoTime;
@@ -94,8 +94,14 @@ public final class RecodeWorker implements Worker {
     private String note = "";
 
     public RecodeWorker(
-            BlockingMetadata metadata, Services services, RepairSettings settings, LongSupplier nanoTime, long term) {
+            BlockingMetadata metadata,
+            RecodeJob job,
+            Services services,
+            RepairSettings settings,
+            LongSupplier nanoTime,
+            long term) {
         this.metadata = metadata;
+        this.job = job;
         this.services = services;
         this.settings = settings;
         this.nanoTime = nanoTime;
@@ -104,7 +110,7 @@ public final class RecodeWorker implements Worker {
 
     @Override
     public String name() {
-        return WorkerCursor.RECODE;
+        return job.worker;
     }
 
     @Override
@@ -119,10 +125,11 @@ public final class RecodeWorker implements Worker {
         }
         ClusterSettings cluster =
                 metadata.read(new Query.GetCluster()).orElseThrow().settings();
-        if (progress.run() != state.started()) {
+        long lastRun = progress.run();
+        progress = job.progress(state, cluster);
+        if (progress.run() != lastRun) {
             skipped = new SkippedBlobs();
         }
-        progress = RecodeProgress.of(state, cluster.coding().scheme());
         Step step = advance(cluster, startNanos);
         if (!progress.cursor().equals(state.cursor())) {
             metadata.submit(new Command.SaveCursor(name(), progress.cursor(), term));
@@ -136,18 +143,19 @@ public final class RecodeWorker implements Worker {
             return Step.Idle.untilChange(settings.interval());
         }
         // The operator agreed to one scheme. Adopting another one, such as coding=off, could fill the disks.
-        if (!progress.scheme().equals(cluster.coding().scheme())) {
+        if (job == RecodeJob.RECODE
+                && !progress.scheme().equals(cluster.coding().scheme())) {
             return waitFor(Obstacle.SCHEME_CHANGED);
         }
         progress = progress.withObstacle(Obstacle.NONE);
         if (progress.phase() == Phase.COUNTING) {
-            count(cluster.coding());
+            count(cluster);
             return new Step.Busy(0);
         }
-        RecodeBatch batch = nextBatch(cluster.coding());
+        RecodeBatch batch = nextBatch(cluster);
         Obstacle obstacle =
-                batch.slices().isEmpty() ? Obstacle.NONE : services.conditions().obstacle(cluster, batch);
-        return obstacle == Obstacle.NONE ? recode(batch, cluster, startNanos) : waitFor(obstacle);
+                batch.slices().isEmpty() ? Obstacle.NONE : services.conditions().obstacle(batch);
+        return obstacle == Obstacle.NONE ? recode(batch, batch.target(), startNanos) : waitFor(obstacle);
     }
 
     private Step waitFor(Obstacle obstacle) {
@@ -157,24 +165,25 @@ public final class RecodeWorker implements Worker {
     }
 
     /** Adds to the estimate of the work. Each slice of a shared blob counts with its share of the references. */
-    private void count(CodingPolicy policy) {
+    private void count(ClusterSettings cluster) {
         Query.SlicePage page =
                 metadata.read(new Query.ScanSlices(progress.position(), PAGES_PER_STEP * settings.batch()));
         long bytes = page.slices().stream()
-                .filter(slice -> RecodeBatch.needsRewrite(slice, policy))
+                .filter(slice -> job.needsRewrite(slice, cluster))
                 .mapToLong(slice -> slice.size() / Math.max(1, slice.references()))
                 .sum();
         progress = progress.plusTotal(bytes).movedTo(page.next());
         note = "counting the data to recode";
     }
 
-    private RecodeBatch nextBatch(CodingPolicy policy) {
+    private RecodeBatch nextBatch(ClusterSettings cluster) {
         Query.SlicePosition from = progress.position();
         for (int pages = 1; ; pages++) {
             Query.SlicePage page = metadata.read(new Query.ScanSlices(from, settings.batch()));
             RecodeBatch batch = RecodeBatch.of(
                     page,
-                    policy,
+                    job,
+                    cluster,
                     skipped.ids(),
                     services.conditions().findLostSuccessors(page.slices()),
                     settings.parallel(),
@@ -274,7 +283,7 @@ public final class RecodeWorker implements Worker {
 
     private Optional<String> reasonToAbort(ClusterSettings cluster) {
         Query.WorkerState state = metadata.read(new Query.GetWorker(name()));
-        if (state.paused() || state.started() != progress.run()) {
+        if (state.paused() || (job == RecodeJob.RECODE && state.started() != progress.run())) {
             return Optional.of("Recoding was canceled or started again");
         }
         if (metadata.term() > term) {

@@ -1,0 +1,59 @@
+package flare.metadata.rows;
+
+import flare.metadata.ClusterSettings;
+import flare.metadata.codec.ValueCodec;
+import flare.metadata.wire.NodeRow;
+import flare.model.DiskClass;
+import flare.model.Fault;
+import flare.model.FlareException;
+import flare.model.NodeState;
+import flare.model.text.Plurals;
+import java.util.List;
+
+/** Decides whether a disk class can store data as safely as the default class. */
+public record ClassRows(RowReader rows) {
+
+    public ClusterSettings settings() {
+        return ValueCodec.decode(MetaRows.cluster(rows)).settings();
+    }
+
+    /** Returns the class whose disks are of this kind. Fails with INVALID_REQUEST if there is none, or if it is too small. */
+    public DiskClass require(DiskClass kind) {
+        ClusterSettings settings = settings();
+        if (settings.declared().isEmpty()) {
+            throw new FlareException(
+                    Fault.INVALID_REQUEST,
+                    "This store has no disk classes. Add disks, and declare them in flare.hdd-disks or flare.ssd-disks");
+        }
+        if (settings.resolve(kind) == DiskClass.DEFAULT) {
+            return DiskClass.DEFAULT;
+        }
+        List<NodeRow> own = members(kind);
+        int copies = settings.wantedCopies();
+        long neededZones = Math.min(copies, zones(members(DiskClass.DEFAULT)));
+        if (own.size() < copies || zones(own) < neededZones) {
+            throw new FlareException(
+                    Fault.INVALID_REQUEST,
+                    "The class " + kind.label() + " needs " + Plurals.count(copies, "disk")
+                            + (neededZones > 1 ? " on " + neededZones + " machines or zones" : "")
+                            + " to protect data as well as the other disks do, but has " + own.size()
+                            + (neededZones > 1 ? " on " + zones(own) : ""));
+        }
+        return kind;
+    }
+
+    /** Lists the nodes of a class. LOST nodes count, because they are expected to return or be replaced. */
+    public List<NodeRow> members(DiskClass diskClass) {
+        return rows.list(Family.NODE, scan -> EntryBatch.parse(Family.NODE, scan.value(), NodeRow.parser())).stream()
+                .filter(node -> DiskClass.ofField(node.getDiskClass()) == diskClass)
+                .filter(node -> switch (NodeState.valueOf(node.getState())) {
+                    case ACTIVE, LOST -> true;
+                    case DRAINING, REMOVED -> false;
+                })
+                .toList();
+    }
+
+    private static long zones(List<NodeRow> nodes) {
+        return nodes.stream().map(NodeRow::getZone).distinct().count();
+    }
+}

@@ -1,0 +1,78 @@
+package flare.metadata.state;
+
+import flare.metadata.Command;
+import flare.metadata.WorkerCursor;
+import flare.metadata.codec.ValueCodec;
+import flare.metadata.rows.ClassRows;
+import flare.metadata.rows.EntryBatch;
+import flare.metadata.rows.Family;
+import flare.metadata.rows.Keys;
+import flare.metadata.rows.VersionRows;
+import flare.metadata.wire.ExtentsRow;
+import flare.metadata.wire.ObjectRow;
+import flare.model.BucketId;
+import flare.model.DiskClass;
+import flare.model.Fault;
+import flare.model.ObjectAttributes;
+import flare.model.ObjectKey;
+import flare.model.StorageClasses;
+import java.util.HashMap;
+import java.util.Map;
+
+/**
+ * Applies lifecycle transitions. A transition changes the version's storage class, and marks its extents for the worker that
+ * moves the data. It is no write of a client, so it reaches neither the history nor the change log, and locks do not prevent it.
+ */
+final class Transitions {
+
+    private final EntryBatch batch;
+    private final VersionRows versions;
+    private final WorkerCommands workers;
+
+    Transitions(ApplyContext entry, VersionRows versions) {
+        this.batch = entry.batch();
+        this.versions = versions;
+        this.workers = new WorkerCommands(entry);
+    }
+
+    /** Fails unless the store has a class of hard disks that is large enough. */
+    void requireHardDisks() {
+        ClassRows classes = new ClassRows(batch);
+        ApplyContext.require(
+                classes.settings().declared().isPresent(),
+                Fault.NOT_IMPLEMENTED,
+                () ->
+                        "Lifecycle transitions move objects to hard disks, but this store has no disk classes. Declare them"
+                                + " with flare.hdd-disks, or remove the transitions from the rule");
+        classes.require(DiskClass.HDD);
+    }
+
+    /** Returns false if the version already has this storage class or a colder one. */
+    boolean apply(BucketId bucket, ObjectKey key, ObjectRow row, String storageClass) {
+        ObjectAttributes old = ValueCodec.decode(row.getAttributes());
+        if (row.getDeleteMarker() || !StorageClasses.isColder(storageClass, StorageClasses.of(old))) {
+            return false;
+        }
+        Map<String, String> headers = new HashMap<>(old.headers());
+        headers.put(StorageClasses.HEADER, storageClass);
+        ObjectRow changed = row.toBuilder()
+                .setAttributes(ValueCodec.encode(new ObjectAttributes(old.contentType(), headers, old.userMetadata())))
+                .build();
+        ObjectRow current = versions.current(bucket, key);
+        if (current != null && current.getVersion() == row.getVersion()) {
+            batch.put(Family.OBJECT, Keys.object(bucket, key), changed);
+        } else {
+            batch.put(Family.VERSION, Keys.version(bucket, key.bytes(), row.getVersion()), changed);
+        }
+        ExtentsRow extents =
+                batch.readOr(Family.EXTENTS, Keys.number(row.getVersion()), ExtentsRow.getDefaultInstance());
+        if (extents.getSlicesCount() > 0) {
+            batch.put(
+                    Family.EXTENTS,
+                    Keys.number(row.getVersion()),
+                    extents.toBuilder().setTransitioned(true).build());
+            workers.control(new Command.ControlWorker(WorkerCursor.TRANSITION, Command.WorkerAction.START));
+        }
+        return true;
+    }
+}
