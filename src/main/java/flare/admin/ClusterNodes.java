@@ -281,6 +281,15 @@ public final class ClusterNodes {
         // The zone limit does not apply here, because repair exceeds it if there is no other place for a shard.
         Optional<Coding> stored =
                 recorded.widestStoredScheme().filter(scheme -> usage.copies() > 0 && zones.size() < scheme.width());
+        if (stored.isPresent() && node.diskClass() != DiskClass.DEFAULT) {
+            throw new FlareException(
+                    Fault.CONFLICT,
+                    "Cannot drain node " + node.id() + ": the stored " + stored.get() + " stripes need "
+                            + stored.get().width()
+                            + " " + node.diskClass().label() + " disks, and only " + zones.size()
+                            + " would remain. Add a disk first."
+                            + " Alternatively, drain with --force, which narrows the scheme, and then run 'flare recode start'");
+        }
         if (stored.isPresent()) {
             throw new FlareException(
                     Fault.CONFLICT,

@@ -6,6 +6,7 @@ import flare.metadata.ClusterSettings;
 import flare.metadata.ClusterState;
 import flare.metadata.Command;
 import flare.metadata.CommitLimit;
+import flare.metadata.DefaultClassData;
 import flare.metadata.FeatureLevel;
 import flare.metadata.Query;
 import flare.metadata.StoreFlag;
@@ -73,13 +74,11 @@ public final class SettingsAdministration {
         CompletableFuture<Query.StripeCounts> stripes = reader.read(new Query.GetStripeCounts());
         return CompletableFuture.allOf(cluster, nodes, space, stripes).thenCompose(read -> {
             int copies = cluster.join().settings().wantedCopies();
-            long storedBytes = space.join().counted()
-                    ? space.join().blobBytes()
-                    : CodingChange.disks(nodes.join()).estimateLogicalBytes(copies);
-            CodingPolicy policy = change.resolve(cluster.join(), nodes.join(), storedBytes);
+            DefaultClassData data = DefaultClassData.of(
+                    cluster.join().settings(), space.join(), stripes.join(), CodingChange.disks(nodes.join()));
+            CodingPolicy policy = change.resolve(cluster.join(), nodes.join(), data.storedBytes());
             Optional<CopyIncrease> increase = policy.scheme()
-                    .flatMap(scheme -> CopyIncrease.of(
-                            copies, scheme, storedBytes, stripes.join().bytesByScheme()));
+                    .flatMap(scheme -> CopyIncrease.of(copies, scheme, data.storedBytes(), data.codedBytes()));
             if (increase.isPresent() && !forced) {
                 CodingChange.requireSpaceForCopies(policy.scheme().orElseThrow(), increase.get(), nodes.join());
             }

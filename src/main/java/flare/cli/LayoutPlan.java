@@ -1,17 +1,20 @@
 package flare.cli;
 
 import flare.admin.CodingChange;
+import flare.admin.json.ClassStatus;
 import flare.admin.json.NodeStatus;
 import flare.admin.json.Status;
 import flare.admin.json.Survives;
 import flare.cli.common.CommandFailedException;
 import flare.cli.common.Text;
+import flare.model.DiskClass;
 import flare.model.layout.Coding;
 import flare.model.layout.CodingChoice;
 import flare.model.layout.CodingPolicy;
 import flare.model.layout.FailureDomain;
 import flare.model.layout.StripeCapacity;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -36,7 +39,8 @@ record LayoutPlan(List<NodeStatus> leaving, List<String> settings, boolean recod
         List<NodeStatus> leaving = status.nodes().stream()
                 .filter(node -> !node.wasRemoved() && node.machine().equals(machine))
                 .toList();
-        List<NodeStatus> staying = staying(status, leaving);
+        requireDeclaredClass(status, leaving);
+        List<NodeStatus> staying = inDefaultClass(staying(status, leaving));
         long machines = staying.stream().map(NodeStatus::machine).distinct().count();
         if (machines < MIN_MACHINES) {
             throw refusal("Only " + Text.count(machines, "machine")
@@ -106,7 +110,7 @@ record LayoutPlan(List<NodeStatus> leaving, List<String> settings, boolean recod
 
     /** Returns true if uploads have stored stripes that are too wide for the active nodes. */
     static boolean needsRecode(Status status) {
-        return hasTooWideStripes(status, staying(status, List.of()), domainOf(clusterOf(status)));
+        return hasTooWideStripes(status, inDefaultClass(staying(status, List.of())), domainOf(clusterOf(status)));
     }
 
     private static long capacityOf(NodeStatus node, List<NodeStatus> nodes) {
@@ -135,8 +139,9 @@ record LayoutPlan(List<NodeStatus> leaving, List<String> settings, boolean recod
     }
 
     private void requireSpace(Status status, Optional<Coding> scheme) {
-        double neededBytes =
-                status.nodes().stream().mapToLong(NodeStatus::bytes).sum();
+        double neededBytes = inDefaultClass(status.nodes()).stream()
+                .mapToLong(NodeStatus::bytes)
+                .sum();
         if (recodes) {
             double factor = scheme.map(Coding::spaceFactor)
                     .orElse((double) clusterOf(status).wantedCopies());
@@ -145,7 +150,7 @@ record LayoutPlan(List<NodeStatus> leaving, List<String> settings, boolean recod
                         * Math.max(0, factor - parse(stored.getKey()).spaceFactor());
             }
         }
-        List<NodeStatus> staying = staying(status, leaving);
+        List<NodeStatus> staying = inDefaultClass(staying(status, leaving));
         // A disk holds at most one copy of each chunk.
         double oneCopyBytes = neededBytes / clusterOf(status).wantedCopies();
         List<StripeCapacity.Disk> disks = staying.stream()
@@ -168,7 +173,48 @@ record LayoutPlan(List<NodeStatus> leaving, List<String> settings, boolean recod
     }
 
     private static Map<String, Long> storedSchemes(Status status) {
-        return status.stripes() == null ? Map.of() : status.stripes().bytesByScheme();
+        Map<String, Long> stored = new HashMap<>(
+                status.stripes() == null ? Map.of() : status.stripes().bytesByScheme());
+        declaredClass(status)
+                .map(declared -> declared.room().codingScheme())
+                .filter(scheme -> !scheme.equals(clusterOf(status).codingScheme()))
+                .ifPresent(stored::remove);
+        return stored;
+    }
+
+    private static Optional<ClassStatus> declaredClass(Status status) {
+        return status.classes().stream().filter(own -> !own.takesUnassigned()).findFirst();
+    }
+
+    private static List<NodeStatus> inDefaultClass(List<NodeStatus> nodes) {
+        return NodeStatus.inClass(nodes, DiskClass.DEFAULT);
+    }
+
+    /** The data of the declared disk class must fit on its other disks as it is. */
+    private static void requireDeclaredClass(Status status, List<NodeStatus> leaving) {
+        long movedBytes = leaving.stream()
+                .filter(node -> node.diskClass() != null)
+                .mapToLong(NodeStatus::bytes)
+                .sum();
+        if (movedBytes == 0) {
+            return;
+        }
+        ClassStatus declared = declaredClass(status).orElseThrow();
+        List<NodeStatus> staying = NodeStatus.inClass(staying(status, leaving), DiskClass.parse(declared.name()));
+        boolean fits = Set.copyOf(zones(staying)).size()
+                        >= Math.min(MIN_MACHINES, declared.room().copies())
+                && staying.size() >= declared.room().copies()
+                && Optional.ofNullable(declared.room().codingScheme())
+                        .map(scheme -> fits(parse(scheme), staying, domainOf(clusterOf(status))))
+                        .orElse(true)
+                && staying.stream()
+                                .mapToLong(node -> capacityOf(node, staying) - node.bytes())
+                                .sum()
+                        >= movedBytes;
+        if (!fits) {
+            throw refusal("The " + declared.name()
+                    + " disks of the other machines cannot hold the data of their class. Add such disks first.");
+        }
     }
 
     private static boolean fits(Coding scheme, List<NodeStatus> nodes, FailureDomain domain) {

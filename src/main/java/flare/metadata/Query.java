@@ -140,6 +140,9 @@ public sealed interface Query<R> {
     /** Returns the disk class for a new object. Fails with INVALID_REQUEST if that class has too few disks. */
     record ChooseClass(BucketId bucket, String storageClass) implements Query<DiskClass> {}
 
+    /** Returns the class whose disks are of this kind. Fails with INVALID_REQUEST if there is none, or if it is too small. */
+    record RequireClass(DiskClass kind) implements Query<DiskClass> {}
+
     /** Returns true if all blobs of a version are in the class, and no transition is moving them out of it. */
     record IsInClass(long version, DiskClass diskClass) implements Query<Boolean> {}
 
@@ -403,7 +406,7 @@ public sealed interface Query<R> {
      * @param coding the scheme of {@code latest}, or empty if it is replicated
      * @param origin the id by which backups know the bytes
      * @param diskClass the class of {@code latest}
-     * @param transitioned true if a lifecycle transition wants the version on hard disks
+     * @param transitioned true if a lifecycle transition wants the version on hard disks, and no other version holds the blob back
      */
     record ScannedSlice(
             SlicePosition position,

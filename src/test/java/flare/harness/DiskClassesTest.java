@@ -46,6 +46,8 @@ class DiskClassesTest {
     private final HttpClient http =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
     private final Map<String, byte[]> objects = new HashMap<>();
+
+    @SuppressWarnings("NullAway.Init") // Each test starts its own.
     private EmbeddedServer server;
 
     @AfterEach
@@ -85,6 +87,31 @@ class DiskClassesTest {
         assertThat(command("object", "locate", "large", "--bucket", "archive")).contains("(3+2)");
         requireClasses();
         command("fsck", "--disks");
+    }
+
+    @Test
+    void aDrainNarrowsTheSchemeOfItsClass() throws Exception {
+        start(5);
+        await().atMost(LIMIT).untilAsserted(() -> assertThat(command("status")).contains("hdd: 5 disks, 3+2"));
+        put("/object/labeled", LARGE, STORAGE_CLASS, "STANDARD_IA");
+        String node = Admin.status(server.flare.admin())
+                .path("nodes")
+                .valueStream()
+                .filter(each -> each.has("diskClass"))
+                .findFirst()
+                .orElseThrow()
+                .path("id")
+                .asText();
+
+        assertThat(server.command("node", "drain", node).output()).contains("need 5 hdd disks");
+        server.command("node", "drain", node, "--force");
+        await().atMost(LIMIT).untilAsserted(() -> assertThat(command("status")).contains("hdd: 4 disks, 2+2"));
+        command("recode", "start");
+
+        await().atMost(LIMIT)
+                .untilAsserted(
+                        () -> assertThat(command("object", "locate", "labeled")).contains("(2+2)"));
+        requireClasses();
     }
 
     private void requireClasses() throws Exception {

@@ -20,6 +20,7 @@ final class ClassQueries {
 
     static final HandlerTable<ClassQueries> HANDLERS = new HandlerTable<ClassQueries>()
             .onQuery(Query.ChooseClass.class, ClassQueries::choose)
+            .onQuery(Query.RequireClass.class, (queries, query) -> queries.classes.require(query.kind()))
             .onQuery(Query.IsInClass.class, ClassQueries::isIn);
 
     private final RowReader rows;

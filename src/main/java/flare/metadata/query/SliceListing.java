@@ -38,8 +38,7 @@ final class SliceListing {
                     }
                     if (index < extents.getSlicesCount()
                             && !extents.getSlices(index).hasInline()) {
-                        slices.add(describe(
-                                rows, position, BlobRows.blobOf(extents.getSlices(index)), extents.getTransitioned()));
+                        slices.add(describe(rows, position, BlobRows.blobOf(extents.getSlices(index)), extents));
                     }
                 }
             }
@@ -48,7 +47,7 @@ final class SliceListing {
     }
 
     private static Query.ScannedSlice describe(
-            RowReader rows, Query.SlicePosition position, BlobId id, boolean transitioned) {
+            RowReader rows, Query.SlicePosition position, BlobId id, ExtentsRow extents) {
         BlobRow blob = BlobRows.row(rows, id);
         BlobId latestId = blob.hasSuccessor() ? BlobRows.latest(rows, id) : id;
         BlobRow latest = blob.hasSuccessor() ? BlobRows.row(rows, latestId) : blob;
@@ -61,6 +60,16 @@ final class SliceListing {
                 latest.hasCoding() ? Optional.of(CodingCodec.decode(latest.getCoding())) : Optional.empty(),
                 BlobRows.origin(rows, id, blob),
                 DiskClass.ofField(latest.getDiskClass()),
-                transitioned);
+                extents.getTransitioned()
+                        && (!latest.getDiskClass().equals(blob.getDiskClass()) || isOnlyUser(extents, id, blob)));
+    }
+
+    private static boolean isOnlyUser(ExtentsRow extents, BlobId id, BlobRow blob) {
+        return blob.getReferences() == 1
+                || blob.getReferences()
+                        == extents.getSlicesList().stream()
+                                .filter(slice -> !slice.hasInline()
+                                        && BlobRows.blobOf(slice).equals(id))
+                                .count();
     }
 }

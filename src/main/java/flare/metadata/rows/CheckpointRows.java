@@ -30,7 +30,7 @@ public final class CheckpointRows implements RowReader, AutoCloseable {
     private final RocksDB db;
 
     private CheckpointRows(Path directory, Path logDirectory, Set<Family> families) throws RocksDBException {
-        options.setDbLogDir(logDirectory.toString()).setMaxOpenFiles(TableFiles.chooseOpenLimit(directory));
+        options.setDbLogDir(logDirectory.toString());
         List<ColumnFamilyDescriptor> descriptors = new ArrayList<>();
         List<Family> existing = Store.families(Store.familiesIn(directory)).stream()
                 .filter(families::contains)

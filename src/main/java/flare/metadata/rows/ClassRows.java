@@ -3,6 +3,7 @@ package flare.metadata.rows;
 import flare.metadata.ClusterSettings;
 import flare.metadata.codec.ValueCodec;
 import flare.metadata.wire.NodeRow;
+import flare.metadata.wire.UsageRow;
 import flare.model.DiskClass;
 import flare.model.Fault;
 import flare.model.FlareException;
@@ -40,6 +41,31 @@ public record ClassRows(RowReader rows) {
                             + (neededZones > 1 ? " on " + zones(own) : ""));
         }
         return kind;
+    }
+
+    /** Fails with CONFLICT if the declared class stores data, but has too few disks for more copies. */
+    public void requireDisksForCopies(int copies) {
+        settings().declared().ifPresent(declared -> {
+            int disks = members(declared.kind()).size();
+            if (disks < copies && storesData(declared.kind())) {
+                throw new FlareException(
+                        Fault.CONFLICT,
+                        copies + " copies need as many disks in the class "
+                                + declared.kind().label() + ", which has " + disks + ". Add disks first");
+            }
+        });
+    }
+
+    private boolean storesData(DiskClass kind) {
+        return rows.list(
+                        Family.NODE,
+                        scan -> DiskClass.ofField(EntryBatch.parse(Family.NODE, scan.value(), NodeRow.parser())
+                                                .getDiskClass())
+                                        == kind
+                                && rows.readOr(Family.USAGE, scan.key(), UsageRow.getDefaultInstance())
+                                                .getCopies()
+                                        > 0)
+                .contains(true);
     }
 
     /** Lists the nodes of a class. LOST nodes count, because they are expected to return or be replaced. */

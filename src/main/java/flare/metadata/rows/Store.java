@@ -91,7 +91,7 @@ public final class Store implements AutoCloseable {
         }
         db = ExitGuard.call(() -> RocksDB.open(options.database, directory.toString(), descriptors, opened));
         compaction = new SpaceCompaction(this, db);
-        tables = new TableFiles(this, db, options.database.maxOpenFiles());
+        tables = new TableFiles(this, db);
         latest = new ReadOptions();
         unlogged = new WriteOptions().setDisableWAL(true);
         ColumnFamilyHandle empty = opened.get(0);
@@ -145,9 +145,9 @@ public final class Store implements AutoCloseable {
                         + " has column families that this version of Flare does not know: " + unknown
                         + ". Start a newer version on this node.");
             }
-            StoreOptions options = new StoreOptions(memory, compacts, TableFiles.chooseOpenLimit(directory));
+            StoreOptions options = new StoreOptions(memory, compacts);
             try {
-                return new Store(directory, options, existing).checkTables();
+                return new Store(directory, options, existing);
             } catch (RocksDBException e) {
                 options.close();
                 throw e;
@@ -159,16 +159,6 @@ public final class Store implements AutoCloseable {
                 TableCheck.readAll(directory);
             }
             throw failure;
-        }
-    }
-
-    private Store checkTables() throws RocksDBException {
-        try {
-            tables.requireComplete();
-            return this;
-        } catch (RocksDBException e) {
-            close();
-            throw e;
         }
     }
 

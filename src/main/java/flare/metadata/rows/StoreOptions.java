@@ -37,16 +37,13 @@ final class StoreOptions implements AutoCloseable {
 
     private static final long MAX_ARENA_BLOCK_BYTES = 1 << 20;
 
-    /** Each shard of the table cache gets an equal part of the limit, and RocksDB's 64 shards would be too small. */
-    private static final int TABLE_CACHE_SHARD_BITS = 3;
-
     private final List<AbstractNativeReference> owned = new ArrayList<>();
 
     final DBOptions database;
     final ColumnFamilyOptions plainFamily;
     final ColumnFamilyOptions queueFamily;
 
-    StoreOptions(StoreMemory memory, boolean compacts, int openLimit) {
+    StoreOptions(StoreMemory memory, boolean compacts) {
         Cache cache = memory.shared()
                 .map(shared -> shared.get(memory.blockCacheBytes()))
                 .orElseGet(() -> own(StoreMemory.newCache(memory.blockCacheBytes())));
@@ -59,8 +56,6 @@ final class StoreOptions implements AutoCloseable {
                 // Preallocation would take the last free blocks of a nearly full disk.
                 .setAllowFAllocate(false)
                 .setMaxManifestFileSize(RocksLibrary.MANIFEST_BYTES)
-                .setMaxOpenFiles(openLimit)
-                .setTableCacheNumshardbits(TABLE_CACHE_SHARD_BITS)
                 .setAtomicFlush(true)
                 .setDbWriteBufferSize(memory.writeBufferBytes())
                 .setMaxBackgroundJobs(2)

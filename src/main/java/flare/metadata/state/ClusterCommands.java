@@ -6,6 +6,7 @@ import flare.metadata.Command;
 import flare.metadata.FeatureLevel;
 import flare.metadata.HandlerTable;
 import flare.metadata.codec.ValueCodec;
+import flare.metadata.rows.ClassRows;
 import flare.metadata.rows.EntryBatch;
 import flare.metadata.rows.Family;
 import flare.metadata.rows.Keys;
@@ -25,10 +26,8 @@ import flare.model.text.Plurals;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Applies commands that change the cluster's identity, settings, feature level and node map. */
@@ -105,6 +104,7 @@ final class ClusterCommands {
                     Fault.CONFLICT,
                     () -> changed.wantedCopies() + " copies require as many active nodes, but the cluster has " + active
                             + ". Add nodes or activate drained nodes first.");
+            new ClassRows(batch).requireDisksForCopies(changed.wantedCopies());
             workers.copiesChanged();
         }
         if (!changed.placementStrategy().equals(old.placementStrategy())) {
@@ -128,11 +128,9 @@ final class ClusterCommands {
     }
 
     private long countActiveNodes() {
-        // Each class must be able to hold all copies.
-        Map<String, Long> byClass = nodes(batch).stream()
-                .filter(node -> is(node, NodeState.ACTIVE))
-                .collect(Collectors.groupingBy(NodeRow::getDiskClass, Collectors.counting()));
-        return byClass.values().stream().reduce(Math::min).orElse(0L);
+        return nodes(batch).stream()
+                .filter(node -> is(node, NodeState.ACTIVE) && !node.hasDiskClass())
+                .count();
     }
 
     static List<NodeRow> nodes(EntryBatch batch) {

@@ -48,6 +48,7 @@ final class CodingCommands {
         int copies =
                 Math.max(old.wantedCopies(), policy.scheme().map(Coding::parity).orElse(0) + 1);
         if (copies != old.wantedCopies()) {
+            new ClassRows(batch).requireDisksForCopies(copies);
             workers.copiesChanged();
         }
         if (!sameDomain) {

@@ -42,6 +42,7 @@ public final class BlobFetch {
 
     private static final Logger LOG = LoggerFactory.getLogger(BlobFetch.class);
     private static final int PAGE_SIZE = 1000;
+    private static final int MAX_SCHEME_POLLS = 30;
 
     /** The pause doubles after each failure, so the retries outlast an election or the start of the data nodes. */
     private static final int MAX_FAILED_ROUNDS = 7;
@@ -104,7 +105,7 @@ public final class BlobFetch {
                 failures = left < before ? 0 : failures;
                 before = left;
                 wasComplete = false;
-                ClusterSettings layout = store.cluster().settings();
+                ClusterSettings layout = chooseLayout();
                 BlobWrites.Targets lookup = id -> findTarget(targets, id);
                 damage = new ItemFetch(repository, key, id -> lookup.find(id).isPresent())
                         .run(backup.bundles(Bundle.Kind.BLOBS), _ -> new BlobWrites(store, layout, lookup, meter));
@@ -117,6 +118,29 @@ public final class BlobFetch {
                 LOG.warn("Retrying to fetch data from {}: {}", repository.address(), reason);
                 Interrupts.sleep(FIRST_PAUSE.multipliedBy(1L << failures), _ -> RetryPolicy.cancelled());
             }
+        }
+    }
+
+    /** Leaves out a declared disk class that cannot protect the data, and gives a new one time to get its scheme. */
+    private ClusterSettings chooseLayout() throws IOException {
+        for (int polls = 1; ; polls++) {
+            ClusterSettings layout = store.cluster().settings();
+            if (layout.declared().isEmpty()) {
+                return layout;
+            }
+            try {
+                metadata.read(new Query.RequireClass(layout.declared().get().kind()));
+            } catch (FlareException e) {
+                if (e.fault() != Fault.INVALID_REQUEST) {
+                    throw e;
+                }
+                LOG.warn("Restoring all data to the default disk class. {}", e.getMessage());
+                return layout.withDeclared(Optional.empty());
+            }
+            if (layout.declared().get().scheme().isPresent() || polls == MAX_SCHEME_POLLS) {
+                return layout;
+            }
+            Interrupts.sleep(FIRST_PAUSE, _ -> RetryPolicy.cancelled());
         }
     }
 

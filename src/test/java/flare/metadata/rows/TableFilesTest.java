@@ -1,21 +1,17 @@
 package flare.metadata.rows;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import flare.metadata.state.States;
 import java.io.File;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledOnOs;
-import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDBException;
@@ -34,7 +30,6 @@ class TableFilesTest {
             Family.USER,
             Family.DOCUMENT,
             Family.BUCKET);
-    private static final int FLUSHES = TableFiles.MAX_OPEN * 3 / 2 / FAMILIES.size();
 
     @TempDir
     Path directory;
@@ -53,26 +48,6 @@ class TableFilesTest {
             });
             readAll(store, flushes);
         }
-    }
-
-    @Test
-    @EnabledOnOs(OS.LINUX)
-    void limitsTheOpenTablesAndStillDetectsAMissingOneAtTheStart() throws Exception {
-        try (Store store = Store.open(directory, States.MEMORY)) {
-            write(store, FLUSHES);
-            readAll(store, FLUSHES);
-            assertThat(tables()).hasSize(FLUSHES * FAMILIES.size());
-            assertThat(countOpenTables()).isBetween(1L, (long) TableFiles.MAX_OPEN);
-        }
-        try (Store store = Store.open(directory, States.MEMORY)) {
-            readAll(store, FLUSHES);
-            assertThat(countOpenTables()).isBetween(1L, (long) TableFiles.MAX_OPEN);
-        }
-        File lost = tables().get(tables().size() / 2);
-        Files.delete(lost.toPath());
-        assertThatThrownBy(() -> Store.open(directory, States.MEMORY).close())
-                .isInstanceOf(DamagedStateException.class)
-                .hasMessageContaining(lost.getName());
     }
 
     private static void write(Store store, int flushes) throws RocksDBException, IOException {
@@ -102,15 +77,5 @@ class TableFilesTest {
         return Stream.of(directory.toFile().listFiles((_, name) -> name.endsWith(".sst")))
                 .sorted()
                 .toList();
-    }
-
-    private long countOpenTables() throws IOException {
-        String prefix = directory.toRealPath().toString();
-        long open = 0;
-        for (File descriptor : new File("/proc/self/fd").listFiles()) {
-            String target = descriptor.getCanonicalPath();
-            open += target.startsWith(prefix) && target.endsWith(".sst") ? 1 : 0;
-        }
-        return open;
     }
 }

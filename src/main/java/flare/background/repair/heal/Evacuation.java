@@ -259,10 +259,11 @@ final class Evacuation {
         if (waiting == 0) {
             return false;
         }
-        Set<NodeId> free = new HashSet<>(available.targets());
-        free.removeAll(stripe.nodes());
-        free.removeIf(node -> isLeaving(snapshot.nodes.get(node)));
-        return free.size() <= waiting;
+        return available
+                        .freeTargets(stripe.nodes())
+                        .filter(node -> !isLeaving(snapshot.nodes.get(node)))
+                        .count()
+                <= waiting;
     }
 
     private static boolean isLast(ChunkRecord shard, Stripe stripe) {
@@ -276,7 +277,7 @@ final class Evacuation {
         }
         Set<NodeId> sources = new HashSet<>(snapshot.targets.sources());
         sources.removeAll(lost);
-        HealTargets available = new HealTargets(sources, snapshot.targets.targets());
+        HealTargets available = new HealTargets(sources, snapshot.targets.targets(), snapshot.targets.classes());
         if (!available.isReadable(stripe)) {
             search.add(shard.id());
         }
@@ -306,7 +307,7 @@ final class Evacuation {
             unreachableSources.addAll(others);
             return Optional.of("no node with a copy of chunk " + chunk.id() + " responds");
         }
-        return chunk.nodes().containsAll(snapshot.targets.targets())
+        return snapshot.targets.freeTargets(chunk.nodes()).findAny().isEmpty()
                 ? Optional.of(HealTargets.noTarget(chunk))
                 : Optional.empty();
     }

@@ -1,16 +1,20 @@
 package flare.background.repair.heal;
 
 import flare.metadata.Query.RepairItem;
+import flare.model.DiskClass;
 import flare.model.NodeId;
+import flare.model.NodeInfo;
 import flare.model.layout.ChunkRecord;
 import flare.model.layout.Stripe;
 import java.util.Collection;
 import java.util.HashSet;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * A snapshot of the nodes available for healing. It is used to skip chunks that cannot be healed now, because a failed
@@ -18,10 +22,11 @@ import java.util.stream.Collectors;
  *
  * @param sources nodes that respond, even if their disk has failed
  * @param targets nodes that can accept copies
+ * @param classes the disk class of each node
  */
-public record HealTargets(Set<NodeId> sources, Set<NodeId> targets) {
+public record HealTargets(Set<NodeId> sources, Set<NodeId> targets, Map<NodeId, DiskClass> classes) {
 
-    static final HealTargets NONE = new HealTargets(Set.of(), Set.of());
+    static final HealTargets NONE = new HealTargets(Set.of(), Set.of(), Map.of());
 
     public HealTargets {
         sources = Set.copyOf(sources);
@@ -30,13 +35,26 @@ public record HealTargets(Set<NodeId> sources, Set<NodeId> targets) {
 
     public record NodeChecks(Predicate<NodeId> responding, Predicate<NodeId> usable, Function<NodeId, String> disks) {
 
-        HealTargets of(Collection<NodeId> nodes) {
-            return new HealTargets(matching(nodes, responding), matching(nodes, usable));
+        HealTargets of(Map<NodeId, NodeInfo> nodes) {
+            return new HealTargets(
+                    matching(nodes.keySet(), responding),
+                    matching(nodes.keySet(), usable),
+                    nodes.values().stream().collect(Collectors.toMap(NodeInfo::id, NodeInfo::diskClass)));
         }
 
         private static Set<NodeId> matching(Collection<NodeId> nodes, Predicate<NodeId> kind) {
             return nodes.stream().filter(kind).collect(Collectors.toSet());
         }
+    }
+
+    /** Returns the nodes that can accept a copy or shard of the data on the holders, and hold none. */
+    Stream<NodeId> freeTargets(Collection<NodeId> holders) {
+        Optional<DiskClass> own = holders.stream()
+                .flatMap(holder -> Stream.ofNullable(classes.get(holder)))
+                .findFirst();
+        return targets.stream()
+                .filter(node -> !holders.contains(node)
+                        && own.map(kind -> kind == classes.get(node)).orElse(true));
     }
 
     /** Returns the reason why the chunk cannot be healed now, or empty if it is worth trying. */
@@ -50,7 +68,7 @@ public record HealTargets(Set<NodeId> sources, Set<NodeId> targets) {
         if (reachable.isEmpty()) {
             return Optional.of("no node with a copy of chunk " + chunk.id() + " responds");
         }
-        return chunk.nodes().containsAll(targets) ? Optional.of(noTarget(chunk)) : Optional.empty();
+        return freeTargets(chunk.nodes()).findAny().isEmpty() ? Optional.of(noTarget(chunk)) : Optional.empty();
     }
 
     /** Returns the reason why the shard can be neither moved nor reconstructed now, or empty if it is worth trying. */
@@ -59,7 +77,7 @@ public record HealTargets(Set<NodeId> sources, Set<NodeId> targets) {
         if (!isReadable(shard) && readable < stripe.dataShards()) {
             return Optional.of(tooFewShards(shard, readable, stripe.dataShards()));
         }
-        return stripe.nodes().containsAll(targets) ? Optional.of(noTarget(shard)) : Optional.empty();
+        return freeTargets(stripe.nodes()).findAny().isEmpty() ? Optional.of(noTarget(shard)) : Optional.empty();
     }
 
     /** Returns true if enough shards are on responding nodes to reconstruct the others. */

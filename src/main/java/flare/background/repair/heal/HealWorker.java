@@ -120,7 +120,7 @@ public final class HealWorker implements Worker {
         List<Query.NodeUsage> usages = metadata.read(new Query.ListNodes());
         beforeStep.accept(usages);
         Map<NodeId, NodeInfo> nodes = nodes(usages);
-        HealTargets targets = checks.of(nodes.keySet());
+        HealTargets targets = checks.of(nodes);
         unrecoverable.refresh(nodes);
         if (resolveLeftovers(nodes, targets)) {
             return new Step.Busy(0);
@@ -131,7 +131,7 @@ public final class HealWorker implements Worker {
                 .sum();
         if (tooManyLost(usages)) {
             // Move no data, but keep reading the queue, because a dropped copy may now be the last one.
-            queue.next(new HealTargets(targets.sources(), Set.of()));
+            queue.next(new HealTargets(targets.sources(), Set.of(), targets.classes()));
             return droppedSearch.step() ? new Step.Busy(0) : new Step.Idle(settings.interval());
         }
         Optional<Step> step = isTurnToEvacuate()

@@ -8,6 +8,7 @@ import flare.data.health.NodeView;
 import flare.metadata.ClusterSettings;
 import flare.metadata.ClusterState;
 import flare.metadata.Command;
+import flare.metadata.DefaultClassData;
 import flare.metadata.Query;
 import flare.model.DiskClass;
 import flare.model.NodeId;
@@ -142,12 +143,10 @@ public final class AutoCodingWorker implements Worker {
     }
 
     private void store(Coding scheme, ClusterSettings settings, ActiveDisks disks) {
-        Query.Space space = metadata.read(new Query.GetSpace());
-        Optional<CopyIncrease> increase = CopyIncrease.of(
-                settings.wantedCopies(),
-                scheme,
-                space.counted() ? space.blobBytes() : disks.estimateLogicalBytes(settings.wantedCopies()),
-                metadata.read(new Query.GetStripeCounts()).bytesByScheme());
+        DefaultClassData data = DefaultClassData.of(
+                settings, metadata.read(new Query.GetSpace()), metadata.read(new Query.GetStripeCounts()), disks);
+        Optional<CopyIncrease> increase =
+                CopyIncrease.of(settings.wantedCopies(), scheme, data.storedBytes(), data.codedBytes());
         if (increase.isPresent() && !disks.canHold(increase.get())) {
             note = "coding " + scheme + " " + increase.get().describe()
                     + ", which do not fit. Add disks, or run 'flare settings set coding=auto --force'";

@@ -83,28 +83,31 @@ public final class ClassCodingWorker implements Worker {
                 .map(usage ->
                         AutoCodingWorker.toDisk(usage, views.apply(usage.node().id())))
                 .toList());
-        if (disks.unhealthyNode().isPresent()
-                || states.containsValue(NodeState.LOST)
-                || states.containsValue(NodeState.DRAINING)) {
+        if (disks.unhealthyNode().isPresent()) {
             note = "waiting until all " + declared.kind().label() + " disks are healthy or removed";
             return;
         }
         // Copies spread over machines, so stripes must not take their place unless the store's own stripes do.
-        boolean isOneZone =
-                all.stream().map(usage -> usage.node().zone()).distinct().count() == 1;
-        Optional<Coding> best = disks.bestScheme(cluster.coding().domain())
-                .filter(_ -> isOneZone || cluster.coding().scheme().isPresent());
+        boolean mayCode = cluster.coding().scheme().isPresent()
+                || all.stream().map(usage -> usage.node().zone()).distinct().count() == 1;
+        Optional<Coding> best = disks.bestScheme(cluster.coding().domain()).filter(_ -> mayCode);
         if (best.equals(declared.scheme())) {
             return;
         }
-        boolean hasData = own.stream().anyMatch(usage -> usage.copies() > 0);
-        if (hasData
-                && declared.scheme().isPresent()
-                && best.isPresent()
-                && nanoTime.getAsLong() - unchangedSinceNanos
-                        < settings.widenCodingAfter().toNanos()) {
-            note = "the scheme of the " + declared.kind().label() + " class changes to " + best.get()
-                    + " after flare.repair.widen-coding-after";
+        // A drain cannot finish before the scheme fits the remaining disks.
+        boolean isDraining = states.containsValue(NodeState.DRAINING);
+        boolean narrows = declared.scheme()
+                .filter(scheme -> scheme.width() > best.map(Coding::width).orElse(0))
+                .isPresent();
+        boolean isSettled = !isDraining
+                && !states.containsValue(NodeState.LOST)
+                && (declared.scheme().isEmpty()
+                        || own.stream().allMatch(usage -> usage.copies() == 0)
+                        || nanoTime.getAsLong() - unchangedSinceNanos
+                                >= settings.widenCodingAfter().toNanos());
+        if (!isSettled && !(isDraining && narrows) && mayCode) {
+            note = "the scheme of the " + declared.kind().label()
+                    + " class changes once its disks have been stable for flare.repair.widen-coding-after";
             return;
         }
         metadata.submit(new Command.SetClassCoding(best, term));

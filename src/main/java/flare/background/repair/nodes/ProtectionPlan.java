@@ -24,13 +24,15 @@ import java.util.function.Predicate;
  * @param nodes the healthy ACTIVE nodes
  * @param storedBytes the logical size of the data on the data nodes
  * @param codedBytes the part of that size that is stored in each scheme
+ * @param maxCopies the number of copies that the declared disk class can hold
  */
 record ProtectionPlan(
         ProtectionGoal goal,
         ClusterSettings current,
         List<ActiveDisks.Node> nodes,
         long storedBytes,
-        Map<Coding, Long> codedBytes) {
+        Map<Coding, Long> codedBytes,
+        long maxCopies) {
 
     private static final int MIN_ZONES = 3;
 
@@ -137,7 +139,9 @@ record ProtectionPlan(
         long coded = codedBytes.values().stream().mapToLong(Long::longValue).sum();
         long replicatedBytes = (long) (SPACE_MARGIN * Math.max(0, storedBytes - coded));
         return copies <= current.wantedCopies()
-                || new ActiveDisks(nodes).canHold(new CopyIncrease(current.wantedCopies(), copies, replicatedBytes));
+                || (copies <= maxCopies
+                        && new ActiveDisks(nodes)
+                                .canHold(new CopyIncrease(current.wantedCopies(), copies, replicatedBytes)));
     }
 
     private boolean hasEnoughZones() {

@@ -6,6 +6,7 @@ import flare.data.health.NodeView;
 import flare.metadata.ClusterSettings;
 import flare.metadata.ClusterState;
 import flare.metadata.Command;
+import flare.metadata.DefaultClassData;
 import flare.metadata.Query;
 import flare.metadata.RecodeProgress;
 import flare.metadata.StoreFlag;
@@ -109,15 +110,28 @@ public final class ProtectionWorker implements Worker {
     }
 
     private ProtectionPlan plan(ProtectionGoal goal, ClusterSettings current, List<ActiveDisks.Node> all) {
-        Query.Space space = metadata.read(new Query.GetSpace());
+        DefaultClassData data = DefaultClassData.of(
+                current,
+                metadata.read(new Query.GetSpace()),
+                metadata.read(new Query.GetStripeCounts()),
+                new ActiveDisks(all));
+        List<Query.NodeUsage> declared = metadata.read(new Query.ListNodes()).stream()
+                .filter(usage -> usage.node().diskClass() != DiskClass.DEFAULT)
+                .toList();
+        long maxCopies = declared.stream().anyMatch(usage -> usage.copies() > 0)
+                ? declared.stream()
+                        .filter(usage -> usage.node().state() == NodeState.ACTIVE)
+                        .count()
+                : Long.MAX_VALUE;
         return new ProtectionPlan(
                 goal,
                 current,
                 all.stream()
                         .filter(node -> node.state() == NodeState.ACTIVE && node.healthy())
                         .toList(),
-                space.counted() ? space.blobBytes() : new ActiveDisks(all).estimateLogicalBytes(current.wantedCopies()),
-                metadata.read(new Query.GetStripeCounts()).bytesByScheme());
+                data.storedBytes(),
+                data.codedBytes(),
+                maxCopies);
     }
 
     /** A scheme that is chosen too early would be too narrow, or would count the nodes of a former directory as disks. */

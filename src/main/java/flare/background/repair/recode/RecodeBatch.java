@@ -62,6 +62,9 @@ record RecodeBatch(
             } else if (restores) {
                 rewrites.put(slice.latest(), slice);
             }
+            if (slices.isEmpty()) {
+                target = job.target(slice, cluster);
+            }
             slices.add(slice);
         }
         // Only a batch without work ends the scan, because clients can copy old blobs to new versions during a rewrite.

@@ -155,7 +155,8 @@ public final class RecodeConditions {
     /** The copies of a chunk must not all be in one zone, unless the active nodes have no other zone. */
     private long zonesForCopies(ClusterSettings cluster) {
         long activeZones = nodes.get().stream()
-                .filter(view -> view.node().state() == NodeState.ACTIVE)
+                .filter(view ->
+                        view.node().state() == NodeState.ACTIVE && view.node().diskClass() == cluster.diskClass())
                 .map(view -> view.node().zone())
                 .distinct()
                 .count();

@@ -38,9 +38,7 @@ public enum RecodeJob {
 
     /** Returns true if the job rewrites the slice's blob, or switches the slice to a successor that it already has. */
     boolean covers(Query.ScannedSlice slice) {
-        return this == RECODE
-                || (slice.transitioned()
-                        && (slice.references() == 1 || !slice.latest().equals(slice.blob())));
+        return this == RECODE || slice.transitioned();
     }
 
     /** Returns the settings of the class in which the slice's blob belongs. */
@@ -52,6 +50,6 @@ public enum RecodeJob {
         ClusterSettings target = target(slice, cluster);
         return this == RECODE
                 ? !slice.coding().equals(target.coding().schemeFor(slice.size()))
-                : slice.references() == 1 && cluster.resolve(slice.diskClass()) != target.diskClass();
+                : cluster.resolve(slice.diskClass()) != target.diskClass();
     }
 }

@@ -107,7 +107,8 @@ class ProtectionPlanTest {
     }
 
     private ProtectionPlan plan(ProtectionGoal goal, int copies, CodingPolicy policy, Map<Coding, Long> coded) {
-        return new ProtectionPlan(goal, new ClusterSettings(copies, 1 << 20, "round-robin", policy), nodes, 100, coded);
+        return new ProtectionPlan(
+                goal, new ClusterSettings(copies, 1 << 20, "round-robin", policy), nodes, 100, coded, Long.MAX_VALUE);
     }
 
     private void add(String zone, int count, long bytes) {
