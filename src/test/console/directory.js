@@ -80,7 +80,8 @@ visitLong('logs in with a directory account, and with an access key on request',
     assert.equal(await page.getByLabel('Secret key').inputValue(), '');
     await logIn(page, ROOT);
     await page.getByRole('button', { name: /theme and account/ }).waitFor();
-    await open(page, 'groups/staff', server);
+    await open(page, 'groups', server);
+    await page.getByRole('link', { name: 'staff' }).click();
     await assertReadable(page.getByText(`linked to ${GROUP}`));
     await page.getByRole('link', { name: 'anna' }).click();
     await assertReadable(page.getByText('This user is uid=anna,dc=example'));
