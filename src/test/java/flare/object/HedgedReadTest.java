@@ -44,6 +44,7 @@ class HedgedReadTest extends ReadFixture {
 
     @Test
     void switchesToHedgedCopyWhenCopyStallsMidway() {
+        settings = ObjectFixture.hedgingWithoutTimeouts();
         ObjectFixture flare = stored(2, 2, CHUNK);
         flare.node(1).stallReadAt = 100_000;
         assertReads(flare, 8, CHUNK);
@@ -71,6 +72,7 @@ class HedgedReadTest extends ReadFixture {
 
     @Test
     void triesThirdCopyImmediatelyIfHedgedCopyFails() {
+        settings = ObjectFixture.hedgingWithoutTimeouts();
         ObjectFixture flare = stored(3, 3, CHUNK);
         flare.node(1).neverOpens = true;
         flare.node(2).copies.clear();

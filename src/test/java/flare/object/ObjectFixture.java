@@ -114,6 +114,8 @@ public final class ObjectFixture implements AutoCloseable {
         static final Timeouts LONG = new Timeouts(Duration.ofMinutes(1), Duration.ofMinutes(1), 0);
 
         static final Timeouts SHORT = new Timeouts(Duration.ofMillis(200), Duration.ofMillis(400), 10);
+
+        static final Timeouts HEDGING = new Timeouts(SHORT.lag, LONG.readStall, SHORT.hedgePercent);
     }
 
     static ObjectSettings settings(Etag etag) {
@@ -123,6 +125,11 @@ public final class ObjectFixture implements AutoCloseable {
     /** Returns settings for tests that wait for a copy to time out, or for a hedged read. */
     static ObjectSettings shortTimeouts() {
         return withSlowDiskWait(Duration.ZERO);
+    }
+
+    /** Returns settings with which only a hedged read gets past a stalled copy in time. */
+    static ObjectSettings hedgingWithoutTimeouts() {
+        return settings(Etag.MD5, 1, Timeouts.HEDGING, 0, Duration.ZERO);
     }
 
     static ObjectSettings withReadAhead(int chunks) {
