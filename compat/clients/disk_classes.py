@@ -10,19 +10,62 @@ import threading
 import time
 from pathlib import Path
 
-from clients import aws2
+from clients import aws2, terraform_aws
 from context import Context
 from local_store import FLARE, HOSTS, LocalStore, wait_until
 from server import Server
 from steps import Failure, equal, true
 
 NAME = "disk-classes"
-install = aws2.install
 SIZES = (150_000, 700_000, 3_000_000)
 # The class in which the objects of each prefix must end up.
 PREFIXES = {"warm": "ssd", "labeled": "hdd", "aging": "hdd"}
 RULES = [{"ID": "cold", "Filter": {"Prefix": "aging/"}, "Status": "Enabled", "Transitions": [{"Days": 1, "StorageClass": "STANDARD_IA"}]}]
 OPTIONS = ["-Dflare.lifecycle.day=2s", "-Dflare.repair.interval=500ms"]
+RESOURCES = """
+resource "aws_s3_bucket" "this" { bucket = var.bucket }
+resource "aws_s3_bucket_lifecycle_configuration" "this" {
+  bucket = aws_s3_bucket.this.id
+  rule {
+    id     = "by-age"
+    status = "Enabled"
+    filter { prefix = "logs/" }
+    transition {
+      days          = 30
+      storage_class = "STANDARD_IA"
+    }
+    transition {
+      days          = 90
+      storage_class = "GLACIER_IR"
+    }
+    expiration { days = 365 }
+    noncurrent_version_transition {
+      noncurrent_days           = 7
+      newer_noncurrent_versions = 2
+      storage_class             = "ONEZONE_IA"
+    }
+  }
+  rule {
+    id     = "at-once"
+    status = "Enabled"
+    filter { object_size_greater_than = 1 }
+    transition { storage_class = "INTELLIGENT_TIERING" }
+  }
+  rule {
+    id     = "by-date"
+    status = "Disabled"
+    filter {}
+    transition {
+      date          = "2040-01-01T00:00:00Z"
+      storage_class = "STANDARD_IA"
+    }
+  }
+}
+"""
+
+
+def install() -> tuple[str, str]:
+    return aws2.install(), terraform_aws.install()
 
 
 class MixedStore(LocalStore):
@@ -77,6 +120,7 @@ def disturb(store: MixedStore) -> None:
 def job(c: Context) -> None:
     for size in SIZES:
         Path(c.path(str(size))).write_bytes(random.Random(size).randbytes(size))
+    c.environment |= {"NO_PROXY": "*", "no_proxy": "*"}
     written: dict[str, int] = {}
     with contextlib.ExitStack() as stack:
         store, restored = MixedStore(c, "cluster", HOSTS, 2), MixedStore(c, "restored", ["127.0.0.1"], 4)
@@ -87,11 +131,13 @@ def job(c: Context) -> None:
             wait_until(lambda: [own["room"]["codingScheme"] for own in store.admin("status").get("classes", [])] == ["4+2"] * 2, "both fit")
             equal(store.s3(store.machines[0], "", "-X", "PUT")[0], 200, "CreateBucket")
         with c.step("aws s3api reads back the rules that it set"):
-            s3api = [c.installed, "s3api", "--endpoint-url", store.machines[0].endpoint]
-            bucket, direct = ["--bucket", "data"], {"NO_PROXY": "*", "no_proxy": "*"}
+            s3api = [c.installed[0], "s3api", "--endpoint-url", store.machines[0].endpoint]
+            bucket = ["--bucket", "data"]
             rules = ["--lifecycle-configuration", json.dumps({"Rules": RULES})]
-            c.run(*s3api, "put-bucket-lifecycle-configuration", *bucket, *rules, env=direct)
-            equal(json.loads(c.run(*s3api, "get-bucket-lifecycle-configuration", *bucket, env=direct))["Rules"], RULES, "the rules")
+            c.run(*s3api, "put-bucket-lifecycle-configuration", *bucket, *rules)
+            equal(json.loads(c.run(*s3api, "get-bucket-lifecycle-configuration", *bucket))["Rules"], RULES, "the rules")
+        with c.step("Terraform sets transitions without drift"):
+            terraform_aws.Project(c, c.installed[1], store.machines[0].endpoint, RESOURCES).apply_and_plan()
         with c.step("a load with two kills and a lost hard disk", needed=True), concurrent.futures.ThreadPoolExecutor() as pool:
             stop = threading.Event()
             load = pool.submit(write, store, written, stop)

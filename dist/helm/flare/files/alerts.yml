@@ -53,7 +53,7 @@ groups:
           summary: "The store survives no further disk failure"
           command: flare status
       - alert: FlareSpaceShort
-        expr: min(flare_space_usable_free_bytes / flare_space_usable_total_bytes) < 0.1
+        expr: min(flare_space_usable_free_bytes / flare_space_usable_total_bytes or flare_class_usable_free_bytes / flare_class_usable_total_bytes) < 0.1
         for: 10m
         labels: {severity: warning}
         annotations:

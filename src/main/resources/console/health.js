@@ -14,6 +14,8 @@ export const WORKERS = /** @type {Record<string, string>} */ ({
   lifecycle: 'Applying lifecycle rules',
   policy: 'Applying the configured number of copies',
   recode: 'Recoding objects',
+  transition: 'Moving objects to hard disks',
+  'class-coding': 'Choosing the scheme of a disk class',
   backup: 'Backing up the store',
   'auto-coding': 'Choosing the erasure coding scheme',
   space: 'Calculating space usage',

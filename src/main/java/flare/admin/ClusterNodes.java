@@ -168,10 +168,12 @@ public final class ClusterNodes {
         return writeQuorum;
     }
 
-    /** Returns the reason why writes cannot reach their quorum, or empty if enough nodes are usable. */
+    /** Returns the reason why writes to the default class cannot reach their quorum, or empty if enough nodes are usable. */
     Optional<String> tooFewUsable(ClusterSettings settings) {
         int needed = Quorum.of(settings.wantedCopies(), writeQuorum);
-        List<NodeHealth> nodes = health.get();
+        List<NodeHealth> nodes = health.get().stream()
+                .filter(node -> node.diskClass() == DiskClass.DEFAULT)
+                .toList();
         long usable = nodes.stream().filter(NodeHealth::usable).count();
         if (usable >= needed) {
             return Optional.empty();
@@ -180,8 +182,8 @@ public final class ClusterNodes {
                 .filter(node -> !node.usable())
                 .map(node -> "; node " + node.node() + ": " + node.reason())
                 .collect(Collectors.joining());
-        return Optional.of("a write needs " + Plurals.count(needed, "usable data node") + ", but the cluster has "
-                + usable + others);
+        return Optional.of("a write needs " + Plurals.count(needed, "usable data node") + ", but the "
+                + (settings.declared().isPresent() ? "default class" : "cluster") + " has " + usable + others);
     }
 
     private void rejectLikelyMistake(Recorded recorded, NodeId id, NodeState state) {

@@ -225,8 +225,7 @@ public final class ClusterStatus implements ProcessStatus {
                 cluster.isPresent() ? null : NOT_INITIALIZED,
                 obstacles(cluster),
                 warnings,
-                cluster.map(state -> ClassReport.of(
-                                state.settings(), nodes, stored.space(), stored.survival(), dataNodes.writeQuorum()))
+                cluster.map(state -> ClassReport.of(state.settings(), nodes, space, stored.survival()))
                         .orElse(List.of()));
     }
 

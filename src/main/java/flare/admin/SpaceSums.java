@@ -9,7 +9,9 @@ import flare.model.layout.Coding;
 import flare.model.layout.CodingPolicy;
 import flare.model.layout.StripeCapacity;
 import flare.object.Quorum;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.ToLongFunction;
 
@@ -27,29 +29,27 @@ final class SpaceSums {
         if (settings.declared().isEmpty()) {
             return all;
         }
-        List<SpaceTotals.Capacity> rooms = settings.classes().stream()
-                .map(own -> roomOf(own, space, nodes, writeQuorum))
-                .toList();
+        Map<String, SpaceTotals.Capacity> rooms = new LinkedHashMap<>();
+        for (ClusterSettings own : settings.classes()) {
+            rooms.put(
+                    settings.nameOf(own.diskClass()).orElseThrow(),
+                    of(space, NodeStatus.inClass(nodes, own.diskClass()), own.wantedCopies(), own.coding(), writeQuorum)
+                            .room());
+        }
         return new SpaceTotals(
                 all.counted(),
                 all.stored(),
                 all.raw(),
                 new SpaceTotals.Capacity(
                         settings.wantedCopies(),
-                        rooms.stream()
+                        rooms.values().stream()
                                 .mapToLong(SpaceTotals.Capacity::totalBytes)
                                 .sum(),
-                        rooms.stream()
+                        rooms.values().stream()
                                 .mapToLong(SpaceTotals.Capacity::freeBytes)
                                 .sum(),
-                        all.room().codingScheme()));
-    }
-
-    /** Returns the capacity of the disk class that the settings describe. */
-    static SpaceTotals.Capacity roomOf(
-            ClusterSettings own, Query.Space space, List<NodeStatus> nodes, int writeQuorum) {
-        return of(space, NodeStatus.inClass(nodes, own.diskClass()), own.wantedCopies(), own.coding(), writeQuorum)
-                .room();
+                        all.room().codingScheme()),
+                rooms);
     }
 
     static SpaceTotals of(Query.Space space, List<NodeStatus> nodes, int copies, CodingPolicy coding, int writeQuorum) {
@@ -98,7 +98,8 @@ final class SpaceSums {
                         copies,
                         totalBytes,
                         Math.min(totalBytes, freeBytes),
-                        coding.scheme().map(Coding::toString).orElse(null)));
+                        coding.scheme().map(Coding::toString).orElse(null)),
+                Map.of());
     }
 
     /** Returns the copies that a write stores during an outage. Full nodes do not lower it, so that they stay visible. */

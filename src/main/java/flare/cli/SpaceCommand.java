@@ -135,11 +135,15 @@ final class SpaceCommand implements Runnable {
         out.println("raw       " + Text.bytes(raw.freeBytes()) + " free of " + Text.bytes(raw.totalBytes())
                 + ", including " + Text.bytes(raw.reserveBytes()) + " reserved"
                 + (raw.unheardNodes() == 0 ? "" : "; no report yet from " + Text.count(raw.unheardNodes(), "node")));
-        out.println("usable    " + Text.bytes(totals.room().freeBytes()) + " available of "
-                + Text.bytes(totals.room().totalBytes()) + ", with "
-                + (totals.room().codingScheme() == null
-                        ? "copies=" + totals.room().copies()
-                        : "coding=" + totals.room().codingScheme()));
+        if (totals.classes().isEmpty()) {
+            out.println("usable    " + describe(totals.room()));
+        }
+        totals.classes().forEach((name, room) -> out.println("usable    " + describe(room) + " in the class " + name));
+    }
+
+    private static String describe(SpaceTotals.Capacity room) {
+        return Text.bytes(room.freeBytes()) + " available of " + Text.bytes(room.totalBytes()) + ", with "
+                + (room.codingScheme() == null ? "copies=" + room.copies() : "coding=" + room.codingScheme());
     }
 
     private static String bytesOrUnknown(long bytes) {

@@ -115,6 +115,11 @@ public record NodeSettings(
         return hddDisks.contains(disk) ? DiskClass.HDD : ssdDisks.contains(disk) ? DiskClass.SSD : DiskClass.DEFAULT;
     }
 
+    /** Returns true for the SSDs among mixed disks, unless the operator has chosen directories for the metadata. */
+    public boolean isPreferredForMetadata(Path disk) {
+        return metadataDirs.isEmpty() && (hddDisks.isEmpty() ? ssdDisks.contains(disk) : !hddDisks.contains(disk));
+    }
+
     /** Returns the number of listed disks in the default class. */
     public int defaultDisks() {
         return disks.size() - hddDisks.size() - ssdDisks.size();

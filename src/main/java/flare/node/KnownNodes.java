@@ -219,6 +219,7 @@ final class KnownNodes {
                 space.trashBytes(),
                 space.volume(),
                 directory,
-                map.failedAt(view.node().id()));
+                map.failedAt(view.node().id()),
+                view.node().diskClass());
     }
 }

@@ -78,7 +78,7 @@ class Nodes extends Part {
       Boolean,
     );
     return html`<tr>
-      <th scope="row">Node ${node.id}${node.zone ? html` <span class="muted">in ${node.zone}</span>` : nothing}<span class="small muted"><br />${node.directory ? place(node) : node.url}</span></th>
+      <th scope="row">Node ${node.id}${node.diskClass ? ` (${node.diskClass.toUpperCase()})` : nothing}${node.zone ? html` <span class="muted">in ${node.zone}</span>` : nothing}<span class="small muted"><br />${node.directory ? place(node) : node.url}</span></th>
       <td>${nodeState(node)} ${this.progress(node)} ${trouble.map((description) => html`<div class="small">${sentence(description)}</div>`)}</td>
       <td class="number">${size(node.bytes)}<span class="extra small muted"><br />${count(node.copies, 'chunk')}${
         share ? `, target ${size(share.shareBytes)}` : nothing

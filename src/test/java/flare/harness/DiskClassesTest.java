@@ -35,7 +35,8 @@ class DiskClassesTest {
     private static final int LARGE = 2_000_000;
     private static final int SMALL = 200_000;
     private static final String TRANSITIONS = """
-            <LifecycleConfiguration><Rule><ID>cold</ID><Filter><Prefix>old/</Prefix></Filter><Status>Enabled</Status>\
+            <LifecycleConfiguration><Rule><ID>cold</ID><Filter><And><Prefix>old/</Prefix>\
+            <ObjectSizeGreaterThan>100000</ObjectSizeGreaterThan></And></Filter><Status>Enabled</Status>\
             <Transition><Days>0</Days><StorageClass>STANDARD_IA</StorageClass></Transition>\
             <NoncurrentVersionTransition><NoncurrentDays>1</NoncurrentDays><StorageClass>GLACIER_IR</StorageClass>\
             </NoncurrentVersionTransition></Rule></LifecycleConfiguration>""";
@@ -75,6 +76,10 @@ class DiskClassesTest {
         copy("/archive/large", "/object/copied");
         uploadInParts("/archive/parts");
         requireClasses();
+        assertThat(command("space")).contains("coding=2+1 in the class ssd", "coding=3+2 in the class hdd");
+        assertThat(server.admin("/metrics").body()).contains("flare_class_usable_free_bytes{class=\"ssd\"}");
+        await().atMost(LIMIT)
+                .untilAsserted(() -> assertThat(command("raft", "status")).contains("ssd1", "ssd2", "ssd3"));
 
         Files.move(root.resolve("hdd2"), root.resolve("old-hdd"));
         await().atMost(LIMIT).untilAsserted(() -> assertThat(command("status")).contains("rebuild   finished at "));
@@ -90,6 +95,7 @@ class DiskClassesTest {
     }
 
     @Test
+    @Tag("full")
     void aDrainNarrowsTheSchemeOfItsClass() throws Exception {
         start(5);
         await().atMost(LIMIT).untilAsserted(() -> assertThat(command("status")).contains("hdd: 5 disks, 3+2"));
@@ -210,7 +216,7 @@ class DiskClassesTest {
 
     private void start(int hardDisks) {
         server = new EmbeddedServer(root.resolve("data"), """
-                flare.disks = ["%1$s/ssd{1...3}", "%1$s/hdd{1...%2$d}"], flare.hdd-disks = "%1$s/hdd{1...%2$d}"
+                flare.disks = ["%1$s/hdd{1...%2$d}", "%1$s/ssd{1...3}"], flare.hdd-disks = "%1$s/hdd{1...%2$d}"
                 flare { data.disk-check-interval = 100ms, data.disk-check-timeout = 1m, repair.interval = 200ms, lifecycle.day = 1s }
                 flare { health.interval = 200ms, health.timeout = 30s, session.renew-every = 200ms }
                 """.formatted(root, hardDisks));

@@ -42,6 +42,10 @@ final class HardDisks implements AutoCloseable {
 
     /** Takes effect at the server's next start. */
     void slowDown(long bytesPerSecond) throws IOException {
+        slowDown(mounted, bytesPerSecond);
+    }
+
+    void slowDown(List<Path> disks, long bytesPerSecond) throws IOException {
         String library = server.directory().resolveSibling("hard-disks.so").toString();
         Programs.run(
                 "cc",
@@ -57,7 +61,7 @@ final class HardDisks implements AutoCloseable {
                 SOURCE,
                 "-ldl");
         List<String> devices = new ArrayList<>();
-        for (Path disk : mounted) {
+        for (Path disk : disks) {
             devices.add(Files.getAttribute(disk, "unix:dev").toString());
         }
         server.environment("LD_PRELOAD", library)

@@ -65,6 +65,7 @@ public final class ManualDisks implements DiskSet {
                         "volume-" + index,
                         "device-" + index,
                         generations.incrementAndGet(),
+                        true,
                         true));
     }
 
@@ -98,6 +99,7 @@ public final class ManualDisks implements DiskSet {
                         "volume-" + index,
                         "volume-" + index,
                         generations.incrementAndGet(),
+                        false,
                         false));
         readOnly.removeIf(disk -> disk.index() == index);
         opening.remove(directories.get(index));
@@ -111,6 +113,7 @@ public final class ManualDisks implements DiskSet {
                 "volume-" + index,
                 "volume-" + index,
                 generations.incrementAndGet(),
+                false,
                 false));
         listeners.forEach(Runnable::run);
     }

@@ -34,6 +34,8 @@ final class ClusterMetrics {
     private final MultiGauge nodeFree;
     private final MultiGauge nodeUsable;
     private final MultiGauge nodeTrash;
+    private final MultiGauge classFree;
+    private final MultiGauge classTotal;
     private final MultiGauge bucketBytes;
     private final MultiGauge bucketObjects;
     private volatile @Nullable Status latest;
@@ -47,6 +49,8 @@ final class ClusterMetrics {
         nodeFree = rows("flare.node.free.bytes", "Free bytes of the data node's disk");
         nodeUsable = rows("flare.node.usable", "1 if the data node can accept new copies");
         nodeTrash = rows("flare.node.trash.bytes", "Bytes of deleted copies in the data node's trash");
+        classFree = rows("flare.class.usable.free.bytes", "Bytes that users can still store in the disk class");
+        classTotal = rows("flare.class.usable.total.bytes", "Total usable capacity of the disk class in bytes");
         raft("flare.raft.term", "Current Raft term", raft -> (double) raft.term());
         raft("flare.raft.applied.index", "Last log index applied", raft -> (double) raft.appliedIndex());
         raft("flare.raft.committed.index", "Last log index known to be committed", raft ->
@@ -286,6 +290,15 @@ final class ClusterMetrics {
         nodeTrash.register(
                 nodeRows(nodes, node -> node.trashBytes() < 0 ? Double.NaN : (double) node.trashBytes()), true);
         nodeUsable.register(nodeRows(nodes, node -> node.usable() ? 1 : 0), true);
+        classFree.register(classRows(status, SpaceTotals.Capacity::freeBytes), true);
+        classTotal.register(classRows(status, SpaceTotals.Capacity::totalBytes), true);
+    }
+
+    private static List<MultiGauge.Row<?>> classRows(Status status, ToDoubleFunction<SpaceTotals.Capacity> value) {
+        return status.classes().stream()
+                .<MultiGauge.Row<?>>map(
+                        own -> MultiGauge.Row.of(Tags.of("class", own.name()), value.applyAsDouble(own.room())))
+                .toList();
     }
 
     private static List<MultiGauge.Row<?>> bucketRows(

@@ -1,5 +1,6 @@
 package flare.admin.json;
 
+import flare.model.DiskClass;
 import flare.model.NodeId;
 import java.time.Instant;
 import java.util.Optional;
@@ -29,4 +30,5 @@ public record NodeHealth(
         long trashBytes,
         String volume,
         String directory,
-        Optional<Instant> failedAt) {}
+        Optional<Instant> failedAt,
+        DiskClass diskClass) {}

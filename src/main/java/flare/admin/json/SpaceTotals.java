@@ -1,5 +1,10 @@
 package flare.admin.json;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -9,8 +14,23 @@ import org.jspecify.annotations.Nullable;
  * @param stored the logical size of the data
  * @param raw the usage of the data nodes' disks
  * @param room the usable capacity, after accounting for copies or parity
+ * @param classes the part of that capacity in each disk class, starting with the default one; empty without classes
  */
-public record SpaceTotals(boolean counted, Stored stored, Raw raw, Capacity room) {
+public record SpaceTotals(
+        boolean counted,
+        Stored stored,
+        Raw raw,
+        Capacity room,
+        @JsonInclude(JsonInclude.Include.NON_EMPTY) Map<String, Capacity> classes) {
+
+    public SpaceTotals {
+        classes = Collections.unmodifiableMap(new LinkedHashMap<>(Objects.requireNonNullElse(classes, Map.of())));
+    }
+
+    /** Returns the capacity for data that is assigned to no class. */
+    public Capacity roomByDefault() {
+        return classes.values().stream().findFirst().orElse(room);
+    }
 
     /**
      * Logical sizes, which do not include replication.

@@ -73,7 +73,7 @@ public final class Text {
         if (withDirectory) {
             row.add(Objects.requireNonNullElse(node.directory(), "-"));
         }
-        row.add(note(node));
+        row.add(node.diskClass() == null ? note(node) : (node.diskClass() + " " + note(node)).strip());
         return row;
     }
 

@@ -82,7 +82,7 @@ final class AdminTarget {
                 server.fetch("/admin/space?limit=1", SpaceStatus.class).totals();
         return totals.raw().unheardNodes() > 0
                 ? OptionalLong.empty()
-                : OptionalLong.of(totals.room().freeBytes());
+                : OptionalLong.of(totals.roomByDefault().freeBytes());
     }
 
     /** Returns true if the bucket has this quota or a stricter one, which an import never raises. */

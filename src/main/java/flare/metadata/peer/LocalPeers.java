@@ -200,8 +200,7 @@ final class LocalPeers implements Peers {
         }
         Map<OpenPeer, PeerCondition> conditions = new HashMap<>();
         slots.running().forEach(peer -> conditions.put(peer, peer.node().condition()));
-        OpenPeer chosen =
-                PeerChoice.of(conditions, current, slots::isMetadataOnly).orElse(current);
+        OpenPeer chosen = PeerChoice.of(conditions, current, slots::isPreferred).orElse(current);
         synchronized (this) {
             if (!chosen.equals(current) && serving.equals(current)) {
                 serving = chosen;

@@ -98,9 +98,9 @@ final class PeerPlan {
                 && members.size() - retiring().size() < voters.size();
     }
 
-    /** Returns a voter in a metadata directory that should take over from a leader on a data disk. */
+    /** Returns a voter on a preferred disk that should take over from a leader on another disk. */
     Optional<String> betterLeader(String leader) {
-        Set<String> fast = ids(filter(slot -> slot.isMetadataOnly() && slot.phase() == SlotState.Phase.RUNNING));
+        Set<String> fast = ids(filter(slot -> slot.isPreferred() && slot.phase() == SlotState.Phase.RUNNING));
         return fast.contains(leader)
                 ? Optional.empty()
                 : voters.stream().filter(fast::contains).findFirst();
@@ -126,11 +126,11 @@ final class PeerPlan {
         if (onDisks().size() < limit()) {
             return best(slots, reserve);
         }
-        // One extra peer may start in a metadata directory. A peer on a data disk then retires.
-        return onDisks().stream().allMatch(SlotState::isMetadataOnly)
+        // One extra peer may start on a preferred disk. A peer on another disk then retires.
+        return onDisks().stream().allMatch(SlotState::isPreferred)
                 ? Optional.empty()
                 : best(
-                        filter(slot -> slot.isMetadataOnly() && slot.freeShare() >= reserve && slot.failures() <= 1),
+                        filter(slot -> slot.isPreferred() && slot.freeShare() >= reserve && slot.failures() <= 1),
                         reserve);
     }
 
@@ -145,7 +145,7 @@ final class PeerPlan {
                 .filter(slot -> slot.acceptsNewPeer() && slot.mayRetry())
                 .min(Comparator.comparing((SlotState slot) -> slot.freeShare() < reserve)
                         .thenComparingInt(SlotState::failures)
-                        .thenComparing(slot -> !slot.isMetadataOnly())
+                        .thenComparing(slot -> !slot.isPreferred())
                         .thenComparingInt(slot -> Collections.frequency(
                                 devices, slot.disk().orElseThrow().device()))
                         .thenComparingInt(PeerPlan::index));
@@ -165,7 +165,7 @@ final class PeerPlan {
     Set<String> retiring() {
         List<SlotState> onDisks = onDisks();
         Stream<SlotState> surplus = onDisks.stream()
-                .sorted(Comparator.comparing((SlotState slot) -> !slot.isMetadataOnly())
+                .sorted(Comparator.comparing((SlotState slot) -> !slot.isPreferred())
                         .thenComparing(slot -> !voters.contains(slot.id().orElseThrow()))
                         .thenComparingInt(PeerPlan::index))
                 .skip(limit());

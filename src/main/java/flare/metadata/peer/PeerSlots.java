@@ -76,10 +76,10 @@ final class PeerSlots {
                 .findAny();
     }
 
-    boolean isMetadataOnly(OpenPeer peer) {
+    boolean isPreferred(OpenPeer peer) {
         return slots.stream()
                 .anyMatch(slot -> slot.peer().equals(Optional.of(peer))
-                        && slot.disk().filter(Disk::metadataOnly).isPresent());
+                        && slot.disk().filter(Disk::preferred).isPresent());
     }
 
     List<OpenPeer> running() {

@@ -50,8 +50,8 @@ record SlotState(
         return phase == Phase.RUNNING || (phase == Phase.STARTING && !overdue);
     }
 
-    boolean isMetadataOnly() {
-        return disk.filter(Disk::metadataOnly).isPresent();
+    boolean isPreferred() {
+        return disk.filter(Disk::preferred).isPresent();
     }
 
     boolean acceptsNewPeer() {

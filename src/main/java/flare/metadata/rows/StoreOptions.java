@@ -31,9 +31,9 @@ final class StoreOptions implements AutoCloseable {
 
     /**
      * Each column family that is written to takes a whole arena block from the write buffer. A small buffer needs small
-     * blocks, or a few entries would fill it and cause a flush.
+     * blocks, or a few entries would fill it and cause a flush. While one flush runs, RocksDB starts the next at half of the buffer.
      */
-    private static final int MIN_ARENA_BLOCKS = 64;
+    private static final int MIN_ARENA_BLOCKS = 4 * Family.values().length;
 
     private static final long MAX_ARENA_BLOCK_BYTES = 1 << 20;
 

@@ -20,15 +20,13 @@ import java.util.stream.Stream;
  * A bucket's lifecycle rules. Computes when a version or upload expires, without reading a clock or any state. If
  * several rules match, the earliest time wins.
  *
- * @param minimumSize S3's name for the minimum size of the objects that transitions apply to
+ * @param minimumSize the minimum object size for transitions. It has no effect and is only returned to clients
  */
 public record LifecycleRules(List<LifecycleRule> rules, String minimumSize) {
 
     public static final int MAX_RULES = 1000;
 
     public static final String DEFAULT_MINIMUM_SIZE = "all_storage_classes_128K";
-
-    private static final long MIN_TRANSITION_BYTES = 128 * 1024;
 
     public LifecycleRules {
         rules = List.copyOf(rules);
@@ -102,19 +100,10 @@ public record LifecycleRules(List<LifecycleRule> rules, String minimumSize) {
                 .flatMap(rule -> rule.transitions().stream().map(action -> new DueTransition(action, rule)))
                 .filter(due -> due.action.noncurrent() == noncurrentSince.isPresent()
                         && newer >= due.action.newerKept().orElse(0)
-                        && isLargeEnough(version, due)
                         && !at(due.action.days(), due.action.date(), from, days)
                                 .orElseThrow()
                                 .isAfter(midnight))
                 .max(Comparator.comparingInt(due -> StorageClasses.COLD.indexOf(due.action.storageClass())));
-    }
-
-    /** As in S3, a size filter replaces the minimum, and the older default exempts the two archive classes. */
-    private boolean isLargeEnough(Version version, DueTransition due) {
-        return version.size() >= MIN_TRANSITION_BYTES
-                || due.rule.filter().isBySize()
-                || (!minimumSize.equals(DEFAULT_MINIMUM_SIZE)
-                        && StorageClasses.isColder(due.action.storageClass(), "GLACIER_IR"));
     }
 
     /** Lists the transitions of all rules, including disabled ones. */

@@ -22,6 +22,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -38,6 +39,7 @@ final class DiskMonitor {
     private static final Logger LOG = LoggerFactory.getLogger(DiskMonitor.class);
 
     /**
+     * @param preferred true for the disks that should hold the Raft peers
      * @param beforeCheck runs before each check and each attempt to open the store, so that tests can make them hang
      * @param mayFormat false while nothing proves that the store's other disks are present
      * @param onChange called after each change of the state, and before a failed store is closed
@@ -47,6 +49,7 @@ final class DiskMonitor {
             DataSettings settings,
             Path dataDir,
             Function<Path, DiskClass> classes,
+            Predicate<Path> preferred,
             Mount.Finder mounts,
             Consumer<Path> beforeCheck,
             BooleanSupplier mayFormat,
@@ -104,7 +107,8 @@ final class DiskMonitor {
                 now.reason(),
                 Optional.ofNullable(readOnly)
                         .filter(failed -> now.online().isEmpty())
-                        .map(failed -> failed.describe(index, 0)));
+                        .map(failed ->
+                                failed.describe(index, 0, context.preferred().test(path))));
     }
 
     boolean isOnline() {
@@ -362,7 +366,8 @@ final class DiskMonitor {
             state = new DiskState(
                     path,
                     Optional.empty(),
-                    Optional.of(current.describe(index, ++generation)),
+                    Optional.of(current.describe(
+                            index, ++generation, context.preferred().test(path))),
                     Instant.now(),
                     "",
                     Optional.empty());

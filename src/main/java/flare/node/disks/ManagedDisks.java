@@ -53,6 +53,7 @@ public final class ManagedDisks implements DiskSet, AutoCloseable {
                 settings.data(),
                 settings.node().dataDir(),
                 settings.node()::classOf,
+                settings.node()::isPreferredForMetadata,
                 mounts,
                 beforeCheck,
                 this::mayFormat,

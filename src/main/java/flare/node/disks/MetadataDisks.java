@@ -93,7 +93,8 @@ public final class MetadataDisks implements DiskSet, AutoCloseable {
                     directory,
                     "was on a disk mounted at " + formerPoint
                             + ". Mount the disk or its replacement there, or restart the server if the mount point has changed");
-        } else if (admit(Disk.of(directories.indexOf(directory), directory, mount.volume(), System.nanoTime(), true))) {
+        } else if (admit(
+                Disk.of(directories.indexOf(directory), directory, mount.volume(), System.nanoTime(), true, true))) {
             mountPoints.put(directory, mount.point());
             problems.remove(directory);
             reserve.create();

@@ -27,10 +27,10 @@ record OpenStore(Path path, FileChunkStore store, StoreProbe probe, DiskContent 
         return !isAnotherDirectory() && probe.isReadable();
     }
 
-    DiskState.Online describe(int index, long generation) {
+    DiskState.Online describe(int index, long generation, boolean preferred) {
         Mount mount = content.mount();
         return new DiskState.Online(
-                DiskSet.Disk.of(index, path, mount.volume(), generation, false), store, mount.rootVolume());
+                DiskSet.Disk.of(index, path, mount.volume(), generation, false, preferred), store, mount.rootVolume());
     }
 
     boolean isAnotherDirectory() {

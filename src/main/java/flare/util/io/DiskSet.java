@@ -21,12 +21,21 @@ public interface DiskSet {
      * @param volume the file system, as returned by {@link Volume#of}
      * @param device an id that is equal for the file systems on one physical disk
      * @param metadataOnly true for a directory in {@code flare.metadata-dirs}
+     * @param preferred true if Raft peers should be here rather than on the other disks
      */
-    record Disk(int index, Path directory, String volume, String device, long generation, boolean metadataOnly) {
+    record Disk(
+            int index,
+            Path directory,
+            String volume,
+            String device,
+            long generation,
+            boolean metadataOnly,
+            boolean preferred) {
         /** Describes a mounted directory, and accesses its disk. */
-        public static Disk of(int index, Path directory, String volume, long generation, boolean metadataOnly) {
+        public static Disk of(
+                int index, Path directory, String volume, long generation, boolean metadataOnly, boolean preferred) {
             String device = VolumeIds.diskOf(Volume.withDevice(directory));
-            return new Disk(index, directory, volume, device, generation, metadataOnly);
+            return new Disk(index, directory, volume, device, generation, metadataOnly, preferred);
         }
     }
 

@@ -28,6 +28,7 @@ import flare.background.worker.BlockingMetadata;
 import flare.config.Settings;
 import flare.http.token.ClusterSecret;
 import flare.metadata.InMemoryMetadata;
+import flare.model.DiskClass;
 import flare.model.NodeId;
 import flare.object.service.ObjectLocator;
 import flare.telemetry.Metrics;
@@ -64,7 +65,20 @@ abstract class AdminPortFixture {
     final List<NodeHealth> health = new ArrayList<>(List.of(
             healthy(1),
             slow(2),
-            new NodeHealth(new NodeId(3), false, true, "full", "", 10, 100, 20, 7, "", "", Optional.empty())));
+            new NodeHealth(
+                    new NodeId(3),
+                    false,
+                    true,
+                    "full",
+                    "",
+                    10,
+                    100,
+                    20,
+                    7,
+                    "",
+                    "",
+                    Optional.empty(),
+                    DiskClass.DEFAULT)));
     final List<String> localReasons = new ArrayList<>();
     final ServingCheck serving = new ServingCheck(
             metadata::status,
@@ -208,6 +222,7 @@ abstract class AdminPortFixture {
     }
 
     private static NodeHealth usable(int node, String lags) {
-        return new NodeHealth(new NodeId(node), true, true, "", lags, 50, 100, 20, 3, "", "", Optional.empty());
+        return new NodeHealth(
+                new NodeId(node), true, true, "", lags, 50, 100, 20, 3, "", "", Optional.empty(), DiskClass.DEFAULT);
     }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import flare.admin.json.NodeHealth;
 import flare.metadata.WorkerCursor;
+import flare.model.DiskClass;
 import flare.sync.backup.BackupLog;
 import flare.sync.backup.BackupPlan;
 import flare.sync.backup.BackupState;
@@ -95,8 +96,8 @@ class BackupStatusTest extends AdminPortFixture {
 
     @Test
     void singleDiskWarningAdvisesABackupUnlessThereIsARecentOne() {
-        health.replaceAll(node ->
-                new NodeHealth(node.node(), true, true, "", "", 50, 100, 20, 3, "boot/1", "", Optional.empty()));
+        health.replaceAll(node -> new NodeHealth(
+                node.node(), true, true, "", "", 50, 100, 20, 3, "boot/1", "", Optional.empty(), DiskClass.DEFAULT));
         saveRuns(result(100_000, null), null);
         assertThat(status().path("warnings").toString()).contains("on one disk", "docs/backup.md");
 

@@ -6,6 +6,7 @@ import flare.admin.json.NodeHealth;
 import flare.metadata.Command;
 import flare.metadata.Query;
 import flare.metadata.WorkerCursor;
+import flare.model.DiskClass;
 import flare.model.NodeId;
 import flare.model.NodeState;
 import flare.model.layout.Coding;
@@ -50,7 +51,21 @@ class ClusterNodesTest extends AdminPortFixture {
     @Test
     void drainsUnusableNode() {
         health.set(
-                1, new NodeHealth(NODE, false, true, "its disk failed", "", 50, 100, 20, 3, "", "", Optional.empty()));
+                1,
+                new NodeHealth(
+                        NODE,
+                        false,
+                        true,
+                        "its disk failed",
+                        "",
+                        50,
+                        100,
+                        20,
+                        3,
+                        "",
+                        "",
+                        Optional.empty(),
+                        DiskClass.DEFAULT));
 
         assertThat(setState("draining").status().intValue()).isEqualTo(200);
     }
@@ -109,7 +124,22 @@ class ClusterNodesTest extends AdminPortFixture {
     @Test
     void marksReadableNodeLostOnlyWhenForced() {
         metadata.states.put(NODE, NodeState.DRAINING);
-        health.set(1, new NodeHealth(NODE, false, true, "draining", "", 50, 100, 20, 3, "", "", Optional.empty()));
+        health.set(
+                1,
+                new NodeHealth(
+                        NODE,
+                        false,
+                        true,
+                        "draining",
+                        "",
+                        50,
+                        100,
+                        20,
+                        3,
+                        "",
+                        "",
+                        Optional.empty(),
+                        DiskClass.DEFAULT));
 
         HttpResponse rejected = setState("lost");
 
@@ -125,7 +155,21 @@ class ClusterNodesTest extends AdminPortFixture {
     @Test
     void marksUnresponsiveNodeLostWithoutForce() {
         health.set(
-                1, new NodeHealth(NODE, false, false, "gave no answer", "", 50, 100, 20, 3, "", "", Optional.empty()));
+                1,
+                new NodeHealth(
+                        NODE,
+                        false,
+                        false,
+                        "gave no answer",
+                        "",
+                        50,
+                        100,
+                        20,
+                        3,
+                        "",
+                        "",
+                        Optional.empty(),
+                        DiskClass.DEFAULT));
 
         assertThat(setState("lost").status().intValue()).isEqualTo(200);
         assertThat(metadata.submitted).containsExactly(new Command.MarkLost(NODE, OptionalLong.empty()));

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import flare.admin.json.NodeHealth;
 import flare.metadata.Command;
+import flare.model.DiskClass;
 import flare.model.layout.Coding;
 import flare.model.layout.CodingPolicy;
 import flare.model.layout.FailureDomain;
@@ -21,8 +22,8 @@ class CodingRoutesTest extends AdminPortFixture {
     @Test
     void reportsTheAdditionalCopies() {
         metadata.setCoding(1, CodingPolicy.OFF);
-        health.replaceAll(node ->
-                new NodeHealth(node.node(), true, true, "", "", 2_000, 20_000, 20, 0, "", "", Optional.empty()));
+        health.replaceAll(node -> new NodeHealth(
+                node.node(), true, true, "", "", 2_000, 20_000, 20, 0, "", "", Optional.empty(), DiskClass.DEFAULT));
 
         assertThat(json(set("coding=2%2B1")).path("warning").asText()).isEqualTo(INCREASE);
         assertThat(json(get(LOOPBACK, "/admin/settings")).has("warning")).isFalse();

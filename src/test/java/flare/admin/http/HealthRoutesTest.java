@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import flare.admin.json.NodeHealth;
 import flare.admin.json.Readiness;
+import flare.model.DiskClass;
 import flare.model.NodeId;
 import java.util.List;
 import java.util.Optional;
@@ -34,7 +35,19 @@ class HealthRoutesTest extends AdminPortFixture {
         health.set(
                 1,
                 new NodeHealth(
-                        new NodeId(2), false, false, "its disk failed", "", -1, -1, -1, -1, "", "", Optional.empty()));
+                        new NodeId(2),
+                        false,
+                        false,
+                        "its disk failed",
+                        "",
+                        -1,
+                        -1,
+                        -1,
+                        -1,
+                        "",
+                        "",
+                        Optional.empty(),
+                        DiskClass.DEFAULT));
 
         HttpResponse response = get(LOOPBACK, "/health/ready");
 
@@ -95,7 +108,8 @@ class HealthRoutesTest extends AdminPortFixture {
                         -1,
                         "",
                         "",
-                        Optional.empty()));
+                        Optional.empty(),
+                        DiskClass.DEFAULT));
 
         HttpResponse anonymous = get(TOKEN, "/health/ready");
         HttpResponse withToken = await(port(TOKEN)

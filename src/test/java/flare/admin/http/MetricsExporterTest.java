@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import flare.admin.LocalProcess;
 import flare.admin.json.NodeHealth;
 import flare.metadata.Query;
+import flare.model.DiskClass;
 import flare.model.NodeId;
 import flare.model.NodeState;
 import flare.model.layout.Coding;
@@ -35,7 +36,19 @@ class MetricsExporterTest extends AdminPortFixture {
         health.clear();
         for (int node = 1; node <= 3; node++) {
             health.add(new NodeHealth(
-                    new NodeId(node), true, true, "", "", 50, 100, 20, 3, "boot/" + node, "", Optional.empty()));
+                    new NodeId(node),
+                    true,
+                    true,
+                    "",
+                    "",
+                    50,
+                    100,
+                    20,
+                    3,
+                    "boot/" + node,
+                    "",
+                    Optional.empty(),
+                    DiskClass.DEFAULT));
         }
         assertThat(text(get(LOOPBACK, "/metrics")))
                 .contains(

@@ -7,6 +7,7 @@ import flare.admin.json.NodeHealth;
 import flare.metadata.Command;
 import flare.metadata.Query;
 import flare.model.BlobId;
+import flare.model.DiskClass;
 import flare.model.NodeId;
 import flare.model.NodeInfo;
 import flare.model.NodeState;
@@ -130,7 +131,8 @@ final class SimulatedZones {
 
     private static NodeHealth health(MemoryNode node) {
         NodeId id = new NodeId(node.number);
-        return new NodeHealth(id, node.up, node.up, "", "", 1, 1, 0, 0, zone(id) + "/" + id, "", Optional.empty());
+        return new NodeHealth(
+                id, node.up, node.up, "", "", 1, 1, 0, 0, zone(id) + "/" + id, "", Optional.empty(), DiskClass.DEFAULT);
     }
 
     private List<NodeInfo> nodes() {

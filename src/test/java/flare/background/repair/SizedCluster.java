@@ -25,6 +25,7 @@ import flare.metadata.fsck.Fsck;
 import flare.metadata.state.RocksState;
 import flare.model.BlobId;
 import flare.model.ChunkId;
+import flare.model.DiskClass;
 import flare.model.NodeId;
 import flare.model.NodeInfo;
 import flare.model.NodeState;
@@ -206,7 +207,19 @@ final class SizedCluster {
     private void reportStatus() {
         List<NodeHealth> health = nodes().stream()
                 .map(node -> new NodeHealth(
-                        node.id(), true, true, "", "", 1, 1, 0, 0, node.zone() + "/" + node.id(), "", Optional.empty()))
+                        node.id(),
+                        true,
+                        true,
+                        "",
+                        "",
+                        1,
+                        1,
+                        0,
+                        0,
+                        node.zone() + "/" + node.id(),
+                        "",
+                        Optional.empty(),
+                        DiskClass.DEFAULT))
                 .toList();
         costs.measure(REPETITIONS + " computations of the survivable failures", () -> {
             for (int i = 0; i < REPETITIONS; i++) {

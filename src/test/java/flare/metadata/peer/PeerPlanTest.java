@@ -258,13 +258,13 @@ class PeerPlanTest {
 
     private static SlotState onDevice(String device, SlotState slot) {
         Disk disk = slot.disk().orElseThrow();
-        Disk moved = new Disk(disk.index(), disk.directory(), disk.volume(), device, 1, false);
+        Disk moved = new Disk(disk.index(), disk.directory(), disk.volume(), device, 1, false, false);
         return slot(moved, slot.phase(), empty(disk.index()), slot.id(), false, 1);
     }
 
     private static SlotState slot(
             int index, SlotState.Phase phase, FoundPeer found, Optional<String> id, boolean joining, double freeShare) {
-        Disk disk = new Disk(index, Path.of("disk-" + index), "volume-" + index, "volume-" + index, 1, false);
+        Disk disk = new Disk(index, Path.of("disk-" + index), "volume-" + index, "volume-" + index, 1, false, false);
         return slot(disk, phase, found, id, joining, freeShare);
     }
 

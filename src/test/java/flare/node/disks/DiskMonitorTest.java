@@ -29,6 +29,7 @@ class DiskMonitorTest {
                         Settings.load("flare.data.reserve = 0").data(),
                         root.resolve("state"),
                         _ -> DiskClass.DEFAULT,
+                        _ -> false,
                         Mount::of,
                         path -> checker.complete(Thread.currentThread()),
                         () -> true,
