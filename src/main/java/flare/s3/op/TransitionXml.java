@@ -66,7 +66,8 @@ final class TransitionXml {
         if (!StorageClasses.COLD.contains(name)) {
             throw new FlareException(
                     Fault.NOT_IMPLEMENTED,
-                    "Transitions to '" + name + "' are not implemented, because Flare has no remote tiers. Use one of "
+                    "Transitions to '" + name
+                            + "' are not implemented. Flare has no remote tiers, and moves objects only to "
                             + String.join(", ", StorageClasses.COLD));
         }
         return name;
