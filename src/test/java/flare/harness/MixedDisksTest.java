@@ -17,8 +17,8 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -36,6 +36,7 @@ class MixedDisksTest {
     private static final int CLIENTS = 16;
     private static final int KEYS = 1000;
     private static final int MOVED_OBJECTS = 40;
+    private static final AtomicInteger REQUESTS = new AtomicInteger();
     private static final Duration ROUND = Duration.ofSeconds(3);
     private static final Duration WARM_UP = Duration.ofSeconds(40);
     private static final byte[] SMALL = new Body(1, 16 << 10).bytes();
@@ -121,12 +122,12 @@ class MixedDisksTest {
 
     private static Rates measure(ObjectClient client, Duration time) throws Exception {
         return new Rates(
-                count(time, () -> client.put(randomKey(), SMALL) == 200),
-                count(time, () -> client.get(randomKey()).orElseThrow().length == SMALL.length));
+                count(time, () -> client.put(nextKey(), SMALL) == 200),
+                count(time, () -> client.get(nextKey()).orElseThrow().length == SMALL.length));
     }
 
-    private static String randomKey() {
-        return "key-" + ThreadLocalRandom.current().nextInt(KEYS);
+    private static String nextKey() {
+        return "key-" + REQUESTS.getAndIncrement() % KEYS;
     }
 
     private static long count(Duration time, Callable<Boolean> request) throws Exception {

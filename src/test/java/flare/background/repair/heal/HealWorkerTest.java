@@ -81,9 +81,12 @@ class HealWorkerTest {
         });
         slow.put("key", 3, 2, 1);
         // At one chunk per 50 ms, one step moves all three, and their pulls start 25 ms apart.
-        slow.heal(new ByteSize(20L * World.CHUNK_BYTES)).step();
+        HealWorker paced = slow.heal(new ByteSize(20L * World.CHUNK_BYTES));
+        // The first pull may start late, so it cannot serve as the reference.
+        long start = System.nanoTime();
+        paced.step();
         assertThat(pulls).hasSize(3);
-        assertThat(pulls.get(2) - pulls.get(0)).isGreaterThan(45_000_000L);
+        assertThat(pulls.get(2) - start).isGreaterThan(45_000_000L);
     }
 
     @Test
