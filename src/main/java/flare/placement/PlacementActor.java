@@ -76,7 +76,9 @@ public final class PlacementActor extends AbstractBehavior<PlacementActor.Comman
     @Override
     public Receive<Command> createReceive() {
         return newReceiveBuilder()
-                .onMessage(Request.class, request -> answer(DiskClass.DEFAULT, request))
+                .onMessage(Place.class, request -> answer(DiskClass.DEFAULT, request))
+                .onMessage(PlaceStripe.class, request -> answer(DiskClass.DEFAULT, request))
+                .onMessage(CountSlots.class, request -> answer(DiskClass.DEFAULT, request))
                 .onMessage(InClass.class, in -> answer(in.diskClass(), in.request()))
                 .onMessage(CandidatesChanged.class, this::candidatesChanged)
                 .onMessage(StrategyChanged.class, this::strategyChanged)
