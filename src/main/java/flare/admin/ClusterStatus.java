@@ -20,7 +20,7 @@ import flare.metadata.Query;
 import flare.metadata.RaftStatus;
 import flare.metadata.RebuildProgress;
 import flare.model.FlareException;
-import flare.model.PrefixUsage;
+import flare.model.prefix.PrefixUsage;
 import flare.telemetry.BuildInfo;
 import java.net.URI;
 import java.time.Clock;

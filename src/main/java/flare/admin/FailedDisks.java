@@ -1,7 +1,7 @@
 package flare.admin;
 
 import flare.admin.json.NodeStatus;
-import flare.model.Machine;
+import flare.model.layout.Machine;
 import java.net.URI;
 import java.time.Clock;
 import java.time.Instant;

@@ -6,7 +6,7 @@ import flare.admin.doctor.Severity;
 import flare.model.ByteSize;
 import flare.model.Fault;
 import flare.model.FlareException;
-import flare.model.Machine;
+import flare.model.layout.Machine;
 import flare.model.text.Durations;
 import flare.util.Stages;
 import java.net.URI;

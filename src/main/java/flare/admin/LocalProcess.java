@@ -4,7 +4,7 @@ import flare.admin.json.Status;
 import flare.metadata.Query;
 import flare.model.Fault;
 import flare.model.FlareException;
-import flare.model.PrefixUsage;
+import flare.model.prefix.PrefixUsage;
 import flare.telemetry.BuildInfo;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

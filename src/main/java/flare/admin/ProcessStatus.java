@@ -2,7 +2,7 @@ package flare.admin;
 
 import flare.admin.json.Status;
 import flare.metadata.Query;
-import flare.model.PrefixUsage;
+import flare.model.prefix.PrefixUsage;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 

@@ -1,6 +1,6 @@
 package flare.admin;
 
-import flare.model.Machine;
+import flare.model.layout.Machine;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;

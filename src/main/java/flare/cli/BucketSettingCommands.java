@@ -6,7 +6,7 @@ import flare.admin.json.BucketSettings;
 import flare.cli.common.AdminConnection;
 import flare.cli.common.CommandFailedException;
 import flare.cli.common.Text;
-import flare.model.PrefixRule;
+import flare.model.prefix.PrefixRule;
 import flare.util.io.IoReason;
 import flare.util.io.TextFile;
 import java.io.IOException;

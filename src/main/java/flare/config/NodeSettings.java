@@ -115,7 +115,7 @@ public record NodeSettings(
         return hddDisks.contains(disk) ? DiskClass.HDD : ssdDisks.contains(disk) ? DiskClass.SSD : DiskClass.DEFAULT;
     }
 
-    /** Returns true for the SSDs among mixed disks, unless the operator has chosen directories for the metadata. */
+    /** Returns true if the declared classes make the disk an SSD, and {@code flare.metadata-dirs} is empty. */
     public boolean isPreferredForMetadata(Path disk) {
         return metadataDirs.isEmpty() && (hddDisks.isEmpty() ? ssdDisks.contains(disk) : !hddDisks.contains(disk));
     }

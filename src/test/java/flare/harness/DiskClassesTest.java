@@ -95,7 +95,6 @@ class DiskClassesTest {
     }
 
     @Test
-    @Tag("full")
     void aDrainNarrowsTheSchemeOfItsClass() throws Exception {
         start(5);
         await().atMost(LIMIT).untilAsserted(() -> assertThat(command("status")).contains("hdd: 5 disks, 3+2"));

@@ -2,7 +2,7 @@ package flare.admin.declare;
 
 import flare.metadata.FeatureLevel;
 import flare.model.BucketName;
-import flare.model.PrefixRule;
+import flare.model.prefix.PrefixRule;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -1,6 +1,6 @@
 package flare.admin.doctor;
 
-import flare.model.Machine;
+import flare.model.layout.Machine;
 import java.net.URI;
 import java.util.List;
 import java.util.Optional;

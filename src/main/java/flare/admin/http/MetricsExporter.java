@@ -6,7 +6,7 @@ import flare.admin.json.AuditStatus;
 import flare.admin.json.DiskStatus;
 import flare.admin.json.Status;
 import flare.metadata.Query;
-import flare.model.PrefixUsage;
+import flare.model.prefix.PrefixUsage;
 import flare.telemetry.Metrics;
 import flare.telemetry.MetricsHistory;
 import java.nio.charset.StandardCharsets;

@@ -1,7 +1,7 @@
 package flare.admin.http;
 
-import flare.model.PrefixUsage;
 import flare.model.Quota;
+import flare.model.prefix.PrefixUsage;
 import io.micrometer.core.instrument.MultiGauge;
 import io.micrometer.core.instrument.Tags;
 import java.util.ArrayList;

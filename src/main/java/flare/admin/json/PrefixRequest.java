@@ -2,8 +2,8 @@ package flare.admin.json;
 
 import flare.model.Fault;
 import flare.model.FlareException;
-import flare.model.PrefixRule;
 import flare.model.Quota;
+import flare.model.prefix.PrefixRule;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;

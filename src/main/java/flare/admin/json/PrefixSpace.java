@@ -1,7 +1,7 @@
 package flare.admin.json;
 
-import flare.model.PrefixUsage;
 import flare.model.Quota;
+import flare.model.prefix.PrefixUsage;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -27,7 +27,7 @@ public record SpaceTotals(
         classes = Collections.unmodifiableMap(new LinkedHashMap<>(Objects.requireNonNullElse(classes, Map.of())));
     }
 
-    /** Returns the capacity for data that is assigned to no class. */
+    /** Returns the capacity of the default class, or of the whole store if it has no classes. */
     public Capacity roomByDefault() {
         return classes.values().stream().findFirst().orElse(room);
     }

@@ -1,9 +1,9 @@
 package flare.data.health;
 
 import flare.data.health.NodeView.Health;
-import flare.model.Machine;
 import flare.model.NodeId;
 import flare.model.NodeState;
+import flare.model.layout.Machine;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;

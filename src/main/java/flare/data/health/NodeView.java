@@ -1,10 +1,10 @@
 package flare.data.health;
 
 import flare.data.DataNode.DiskState;
-import flare.model.Machine;
 import flare.model.NodeId;
 import flare.model.NodeInfo;
 import flare.model.NodeState;
+import flare.model.layout.Machine;
 import flare.placement.Candidate;
 import java.util.List;
 

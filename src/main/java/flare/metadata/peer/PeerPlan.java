@@ -98,7 +98,7 @@ final class PeerPlan {
                 && members.size() - retiring().size() < voters.size();
     }
 
-    /** Returns a voter on a preferred disk that should take over from a leader on another disk. */
+    /** Returns a voter on a preferred disk to transfer the leadership to, unless the leader is already on one. */
     Optional<String> betterLeader(String leader) {
         Set<String> fast = ids(filter(slot -> slot.isPreferred() && slot.phase() == SlotState.Phase.RUNNING));
         return fast.contains(leader)
@@ -126,7 +126,7 @@ final class PeerPlan {
         if (onDisks().size() < limit()) {
             return best(slots, reserve);
         }
-        // One extra peer may start on a preferred disk. A peer on another disk then retires.
+        // Exceed the limit by one to move a peer to a preferred disk. The peer that it replaces retires afterward.
         return onDisks().stream().allMatch(SlotState::isPreferred)
                 ? Optional.empty()
                 : best(

@@ -11,7 +11,7 @@ import flare.metadata.rows.RowReader;
 import flare.metadata.wire.ExtentsRow;
 import flare.model.BucketInfo.DocumentKind;
 import flare.model.DiskClass;
-import flare.model.StorageClasses;
+import flare.model.lifecycle.StorageClasses;
 import java.util.Optional;
 import java.util.stream.Stream;
 

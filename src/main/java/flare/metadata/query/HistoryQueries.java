@@ -9,8 +9,6 @@ import flare.metadata.rows.ExtentsBudget;
 import flare.metadata.rows.Family;
 import flare.metadata.rows.HistoryRows;
 import flare.metadata.rows.Keys;
-import flare.metadata.rows.RestoreRules;
-import flare.metadata.rows.RestoreScan;
 import flare.metadata.rows.RowReader;
 import flare.metadata.rows.StoredBytes;
 import flare.metadata.wire.ExtentsRow;

@@ -7,7 +7,7 @@ import flare.metadata.wire.PrefixRuleValue;
 import flare.metadata.wire.PrefixesRow;
 import flare.model.BucketId;
 import flare.model.ObjectKey;
-import flare.model.PrefixRule;
+import flare.model.prefix.PrefixRule;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -30,7 +30,7 @@ public final class ExtentsBudget {
         usedBytes += extents.getSerializedSize() + SLICE_BYTES * extents.getSlicesCount();
     }
 
-    void chargeRecords(int count) {
+    public void chargeRecords(int count) {
         usedBytes += RECORD_BYTES * count;
     }
 

@@ -148,7 +148,7 @@ public final class HistoryRows {
     }
 
     /** Returns the sequence numbers of up to {@code limit} records of the key, starting at {@code from}. */
-    List<Long> changes(byte[] key, long from, int limit) {
+    public List<Long> changes(byte[] key, long from, int limit) {
         List<Long> sequences = new ArrayList<>();
         try (RowScan scan = rows.scan(
                 Family.HISTORY, HistoryKeys.index(bucket, key, from), HistoryKeys.index(bucket, key, Long.MAX_VALUE))) {

@@ -31,7 +31,8 @@ final class StoreOptions implements AutoCloseable {
 
     /**
      * Each column family that is written to takes a whole arena block from the write buffer. A small buffer needs small
-     * blocks, or a few entries would fill it and cause a flush. While one flush runs, RocksDB starts the next at half of the buffer.
+     * blocks, or a few entries would fill it and cause a flush. One block for each family must stay well below half of the
+     * buffer, because RocksDB starts another flush at that size while one is running.
      */
     private static final int MIN_ARENA_BLOCKS = 4 * Family.values().length;
 

@@ -15,7 +15,7 @@ import flare.model.DiskClass;
 import flare.model.Fault;
 import flare.model.ObjectAttributes;
 import flare.model.ObjectKey;
-import flare.model.StorageClasses;
+import flare.model.lifecycle.StorageClasses;
 import java.util.HashMap;
 import java.util.Map;
 

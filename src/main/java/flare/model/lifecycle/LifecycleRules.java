@@ -2,7 +2,6 @@ package flare.model.lifecycle;
 
 import flare.model.ObjectInfo;
 import flare.model.ObjectKey;
-import flare.model.StorageClasses;
 import flare.model.lifecycle.LifecycleRule.Expiration;
 import flare.model.lifecycle.LifecycleRule.Noncurrent;
 import flare.model.lifecycle.LifecycleRule.Transition;

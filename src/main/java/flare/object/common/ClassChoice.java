@@ -5,7 +5,7 @@ import flare.model.BucketId;
 import flare.model.DiskClass;
 import flare.model.ObjectAttributes;
 import flare.model.ObjectInfo;
-import flare.model.StorageClasses;
+import flare.model.lifecycle.StorageClasses;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 

@@ -4,7 +4,7 @@ import flare.metadata.Query.ObjectParts;
 import flare.model.Checksum;
 import flare.model.ObjectInfo;
 import flare.model.ObjectPart;
-import flare.model.StorageClasses;
+import flare.model.lifecycle.StorageClasses;
 import flare.s3.op.AttributesHandler.Attribute;
 import flare.s3.op.AttributesHandler.Page;
 import flare.s3.wire.XmlWriter;

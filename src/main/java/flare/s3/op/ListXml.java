@@ -3,7 +3,7 @@ package flare.s3.op;
 import flare.metadata.Query.ObjectPage;
 import flare.metadata.Query.VersionPage;
 import flare.model.ObjectInfo;
-import flare.model.StorageClasses;
+import flare.model.lifecycle.StorageClasses;
 import flare.s3.wire.Owners;
 import flare.s3.wire.XmlWriter;
 import java.nio.charset.StandardCharsets;

@@ -2,10 +2,10 @@ package flare.s3.op;
 
 import flare.model.Fault;
 import flare.model.FlareException;
-import flare.model.StorageClasses;
 import flare.model.lifecycle.LifecycleRule.Expiration;
 import flare.model.lifecycle.LifecycleRule.Noncurrent;
 import flare.model.lifecycle.LifecycleRule.Transition;
+import flare.model.lifecycle.StorageClasses;
 import flare.s3.wire.S3Errors;
 import flare.s3.wire.XmlWriter;
 import flare.util.xml.XmlElement;

@@ -3,7 +3,7 @@ package flare.s3.route;
 import flare.http.Headers;
 import flare.model.Fault;
 import flare.model.FlareException;
-import flare.model.StorageClasses;
+import flare.model.lifecycle.StorageClasses;
 import java.util.Collection;
 import java.util.List;
 import java.util.Set;

@@ -1,8 +1,8 @@
 package flare.s3.route;
 
 import flare.http.Headers;
-import flare.model.StorageClasses;
 import flare.model.encryption.ServerEncryption;
+import flare.model.lifecycle.StorageClasses;
 import flare.model.replica.ReplicaHeader;
 import java.util.List;
 import java.util.Locale;

@@ -21,7 +21,7 @@ public interface DiskSet {
      * @param volume the file system, as returned by {@link Volume#of}
      * @param device an id that is equal for the file systems on one physical disk
      * @param metadataOnly true for a directory in {@code flare.metadata-dirs}
-     * @param preferred true if Raft peers should be here rather than on the other disks
+     * @param preferred true if Raft peers should use this disk before the others, because it is faster
      */
     record Disk(
             int index,

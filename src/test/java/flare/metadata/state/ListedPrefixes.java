@@ -2,8 +2,8 @@ package flare.metadata.state;
 
 import flare.model.ObjectInfo;
 import flare.model.ObjectKey;
-import flare.model.PrefixRule;
-import flare.model.PrefixUsage;
+import flare.model.prefix.PrefixRule;
+import flare.model.prefix.PrefixUsage;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -7,7 +7,7 @@ import flare.model.BlobId;
 import flare.model.NodeId;
 import flare.model.ObjectInfo;
 import flare.model.ObjectKey;
-import flare.model.PrefixUsage;
+import flare.model.prefix.PrefixUsage;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;

@@ -1,8 +1,8 @@
 package flare.background.repair.nodes;
 
-import flare.model.Machine;
 import flare.model.NodeInfo;
 import flare.model.NodeState;
+import flare.model.layout.Machine;
 import java.net.URI;
 import java.util.List;
 import java.util.Map;

@@ -1,6 +1,7 @@
-package flare.metadata.rows;
+package flare.metadata.query;
 
 import flare.metadata.codec.HistoryCodec;
+import flare.metadata.rows.HistoryRows;
 import flare.metadata.wire.HistoryRecordRow;
 import flare.metadata.wire.ObjectRow;
 import flare.model.history.Author;

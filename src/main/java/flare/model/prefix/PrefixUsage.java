@@ -1,5 +1,6 @@
-package flare.model;
+package flare.model.prefix;
 
+import flare.model.BucketName;
 import java.util.List;
 
 /**

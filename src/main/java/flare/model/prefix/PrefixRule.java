@@ -1,5 +1,6 @@
-package flare.model;
+package flare.model.prefix;
 
+import flare.model.Quota;
 import java.nio.charset.StandardCharsets;
 import java.util.HashSet;
 import java.util.List;

@@ -1,6 +1,9 @@
-package flare.metadata.rows;
+package flare.metadata.query;
 
 import flare.metadata.codec.ValueCodec;
+import flare.metadata.rows.BucketRules;
+import flare.metadata.rows.MetaRows;
+import flare.metadata.rows.RowReader;
 import flare.metadata.wire.ObjectRow;
 import flare.model.history.RestoreAction;
 import flare.model.history.RestoredKey;

@@ -1,5 +1,6 @@
-package flare.model;
+package flare.model.lifecycle;
 
+import flare.model.ObjectAttributes;
 import java.util.List;
 
 /** The S3 storage classes. An object's class is stored with its headers. */

@@ -1,6 +1,14 @@
-package flare.metadata.rows;
+package flare.metadata.query;
 
 import flare.metadata.codec.HistoryCodec;
+import flare.metadata.rows.ExtentsBudget;
+import flare.metadata.rows.Family;
+import flare.metadata.rows.HistoryKeys;
+import flare.metadata.rows.HistoryRows;
+import flare.metadata.rows.Keys;
+import flare.metadata.rows.RowReader;
+import flare.metadata.rows.RowScan;
+import flare.metadata.rows.VersionRows;
 import flare.metadata.wire.HistoryJobRowOrBuilder;
 import flare.metadata.wire.HistoryRecordRow;
 import flare.metadata.wire.ObjectRow;

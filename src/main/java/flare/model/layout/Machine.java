@@ -1,4 +1,4 @@
-package flare.model;
+package flare.model.layout;
 
 import java.net.URI;
 import java.util.Locale;
