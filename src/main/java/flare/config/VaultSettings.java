@@ -23,7 +23,8 @@ public record VaultSettings(
         Optional<String> namespace,
         String mount,
         String key,
-        Duration checkInterval) {
+        Duration checkInterval,
+        Duration timeout) {
 
     private static final String NAME = "\\w[\\w.-]*";
     private static final Pattern PATH = Pattern.compile(NAME + "(/" + NAME + ")*/?");
@@ -61,6 +62,10 @@ public record VaultSettings(
         Allowed.positive("check-interval", checkInterval);
         if (checkInterval.compareTo(Duration.ofMinutes(4)) > 0) {
             throw new NotAllowedException("check-interval", "at most 4 minutes");
+        }
+        Allowed.positive("timeout", timeout);
+        if (timeout.compareTo(Duration.ofMinutes(1)) > 0) {
+            throw new NotAllowedException("timeout", "at most 1 minute");
         }
         mount = mount.replaceFirst("/$", "");
         namespace = namespace.map(path -> path.replaceFirst("/$", ""));

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.MissingNode;
 import flare.config.VaultSettings;
 import flare.model.FlareException;
 import flare.model.encryption.VaultWrapping;
+import flare.model.text.Durations;
 import flare.util.Json;
 import flare.util.io.RenewingHttpClient;
 import flare.util.io.SecretFile;
@@ -19,7 +20,6 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.channels.UnresolvedAddressException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
-import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
@@ -36,7 +36,6 @@ import javax.net.ssl.SSLHandshakeException;
  */
 public final class Transit {
 
-    private static final Duration TIMEOUT = Duration.ofSeconds(5);
     private static final int MAX_BODY_BYTES = 64 * 1024;
     private static final int MAX_ERROR_LENGTH = 200;
     /** The statuses for an invalid token, a missing permission, and a deleted key, key version or mount. */
@@ -168,9 +167,9 @@ public final class Transit {
         RenewingHttpClient client = newClient();
         var exchange = client.sendAsync(request, BodyHandlers.limiting(BodyHandlers.ofByteArray(), MAX_BODY_BYTES));
         try {
-            return exchange.get(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+            return exchange.get(settings.timeout().toMillis(), TimeUnit.MILLISECONDS);
         } catch (TimeoutException e) {
-            throw new Failure(address + " did not respond within " + TIMEOUT.toSeconds() + " s", false);
+            throw new Failure(address + " did not respond within " + Durations.format(settings.timeout()), false);
         } catch (ExecutionException e) {
             throw new Failure("cannot reach " + address + ": " + describe(e, token), false);
         } catch (InterruptedException e) {
@@ -185,7 +184,7 @@ public final class Transit {
     private RenewingHttpClient newClient() throws Failure {
         HttpClient.Builder builder = RenewingHttpClient.builderFor(address)
                 .version(HttpClient.Version.HTTP_1_1)
-                .connectTimeout(TIMEOUT);
+                .connectTimeout(settings.timeout());
         if (settings.caFile().isPresent()) {
             Path file = settings.caFile().get();
             try {

@@ -16,6 +16,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 
@@ -31,6 +32,12 @@ final class FakeTransit implements AutoCloseable {
 
     /** The transit key that new settings name. */
     volatile String keyName = "store";
+    /** The time limit of new settings. It is long, because a busy machine may pause the test for seconds. */
+    volatile Duration timeout = Duration.ofMinutes(1);
+
+    /** Each response waits until this is complete. */
+    volatile CompletableFuture<Boolean> mayRespond = CompletableFuture.completedFuture(true);
+
     /** Replaces every response while it is present. */
     volatile Optional<Response> failure = Optional.empty();
 
@@ -60,12 +67,14 @@ final class FakeTransit implements AutoCloseable {
                 Optional.of("team/"),
                 "keys/transit",
                 keyName,
-                Duration.ofNanos(1));
+                Duration.ofNanos(1),
+                timeout);
     }
 
     private Response respond(HttpExchange exchange) throws IOException {
         String path = exchange.getRequestURI().getPath();
         calls.add(path);
+        mayRespond.join();
         String name = path.substring(path.lastIndexOf('/') + 1);
         String ciphertext = Json.mapper()
                 .readTree(exchange.getRequestBody())
@@ -95,6 +104,7 @@ final class FakeTransit implements AutoCloseable {
 
     @Override
     public void close() {
+        mayRespond.complete(true);
         server.stop(0);
     }
 }

@@ -25,6 +25,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -156,6 +157,19 @@ class VaultTest {
         vault.failure = Optional.empty();
         await(machine.ring.reviewVault());
         machine.requireReadable(key);
+    }
+
+    @Test
+    void givesUpOnAVaultThatDoesNotRespond() throws IOException {
+        Machine machine = new Machine(Layout.DATA_DIRECTORY, true);
+        KeyRing.NewKey key = machine.encrypt();
+
+        vault.timeout = Duration.ofMillis(100);
+        vault.mayRespond = new CompletableFuture<>();
+        machine.restart(true);
+
+        machine.requireLocked(key);
+        assertThat(machine.diagnose()).contains("are locked", "did not respond within 100 ms");
     }
 
     @Test
