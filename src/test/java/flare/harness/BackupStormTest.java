@@ -8,6 +8,7 @@ import flare.harness.RestoredStore.Kill;
 import flare.harness.RestoredStore.Layout;
 import flare.harness.SignedStore.Version;
 import flare.testing.Results;
+import flare.testing.Rounds;
 import flare.testing.Seed;
 import flare.util.io.DurableFiles;
 import java.io.IOException;
@@ -67,7 +68,8 @@ class BackupStormTest {
     @Test
     void restoresAClusterAfterAKillInTheBackupAndInTheRestore() throws IOException {
         try (BackupDestination destination = BackupDestination.directory(directory.resolve("directory"))) {
-            Original original = backUpAndDestroy(List.of(destination), List.of(Fault.NONE, Fault.LEADER));
+            List<Fault> faults = Rounds.isAll() ? List.of(Fault.NONE, Fault.LEADER) : List.of(Fault.LEADER);
+            Original original = backUpAndDestroy(List.of(destination), faults);
             restore(original, new Backup(destination, destination.backups().getLast()), Layout.CLUSTER, Kill.AT_DATA);
         }
     }

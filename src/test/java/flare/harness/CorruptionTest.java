@@ -172,6 +172,7 @@ class CorruptionTest {
     }
 
     @Test
+    @Tag("full")
     void detectsAndRepairsSwappedFiles() throws IOException {
         List<List<Path>> chunks = List.copyOf(copiesByChunk().values());
         Path one = chunks.get(0).get(0);
@@ -204,6 +205,7 @@ class CorruptionTest {
 
     /** Without any reads, the scrubber must find the damage and healing must repair it. */
     @Test
+    @Tag("full")
     void scrubFindsDamageInUnreadChunks() throws Exception {
         List<List<Path>> chunks = List.copyOf(copiesByChunk().values());
         List<Path> damaged = new ArrayList<>();

@@ -133,6 +133,7 @@ class DataDirsPowerLossTest {
     }
 
     @Test
+    @Tag("full")
     void continuesWhenDataDiskFails() throws IOException {
         try (ServerProcess server = server(0)) {
             server.start().awaitReady();

@@ -7,6 +7,7 @@ import com.typesafe.config.Config;
 import flare.Flare;
 import flare.StartFailedException;
 import flare.config.Settings;
+import flare.testing.Rounds;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -76,7 +77,7 @@ class EmbeddingTest {
     @Test
     void interruptedStartupLeavesNothingOpen() throws Exception {
         assertStartsAgain();
-        for (int millis = 100; millis <= 1000; millis += 300) {
+        for (int millis = 100; millis <= 1000; millis += Rounds.of(600, 300)) {
             interruptStart("", millis);
             assertStartsAgain();
         }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import flare.harness.S3Exchange.Response;
+import flare.testing.Rounds;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -56,7 +57,9 @@ class ErasureCodingEndToEndTest {
             copy(s3, "plain", "copy");
             copy(s3, "parts", "encrypted-copy", ENCRYPTED);
             copy(s3, "encrypted", "decrypted-copy");
-            readEverything(s3);
+            if (Rounds.isAll()) {
+                readEverything(s3);
+            }
 
             for (String disk : List.of("data-2", "data-5")) {
                 Files.move(data.resolve(disk), directory.resolve(disk));

@@ -12,6 +12,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -25,8 +26,14 @@ class FailedDownloadTest {
     @TempDir
     Path directory;
 
+    @Test
+    void reportsAStripeUntilItIsReadableOrDeleted() throws IOException {
+        reportsDataUntilItIsReadableOrDeleted("2+1");
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"off", "2+1"})
+    @Tag("full")
     void reportsDataUntilItIsReadableOrDeleted(String coding) throws IOException {
         try (EmbeddedServer server = new EmbeddedServer(
                 directory,

@@ -46,7 +46,7 @@ class S3ModelTest {
 
     @Test
     void agreesWithAModel() throws IOException {
-        run(Integer.getInteger("storm.histories", Rounds.of(6, 20)));
+        run(Integer.getInteger("storm.histories", Rounds.of(3, 20)));
     }
 
     @Tag("full")

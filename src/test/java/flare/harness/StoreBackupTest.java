@@ -11,6 +11,7 @@ import flare.sync.backup.files.Location;
 import flare.sync.backup.files.Manifest;
 import flare.sync.backup.files.Name;
 import flare.sync.backup.files.Repository;
+import flare.testing.Rounds;
 import flare.testing.Seed;
 import flare.util.Json;
 import flare.util.io.DurableFiles;
@@ -79,7 +80,8 @@ class StoreBackupTest extends BackupFixture {
         for (Path file : files) {
             String name = destination.directory().relativize(file).toString();
             byte[] intact = Files.readAllBytes(file);
-            for (int at : List.of(0, random.nextInt(intact.length), intact.length - 1)) {
+            List<Integer> offsets = List.of(random.nextInt(intact.length), 0, intact.length - 1);
+            for (int at : offsets.subList(0, Rounds.of(1, offsets.size()))) {
                 byte[] damaged = intact.clone();
                 damaged[at] ^= (byte) (1 << random.nextInt(Byte.SIZE));
                 Files.write(file, damaged);

@@ -9,6 +9,7 @@ import flare.auth.oidc.MockProvider;
 import flare.harness.GoldenStore.Part;
 import flare.metadata.FeatureLevel;
 import flare.telemetry.CrashPoint;
+import flare.testing.Rounds;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -20,6 +21,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.AfterEach;
@@ -38,6 +40,17 @@ class StoredServerTest {
     private static final Duration LIMIT = Duration.ofMinutes(2);
     private static final int HALTED_BY_CRASH_POINT = 137;
     private static final int DISK_MEBIBYTES = 512;
+
+    /** Every run opens these stores, but only a run with all rounds finalizes their upgrade. */
+    private static final Set<GoldenStore> FINALIZED_IN_ALL_ROUNDS = Set.of(
+            GoldenStore.LEVEL_2,
+            GoldenStore.LEVEL_4,
+            GoldenStore.LEVEL_6,
+            GoldenStore.LEVEL_8,
+            GoldenStore.LEVEL_9,
+            GoldenStore.LEVEL_10,
+            GoldenStore.LEVEL_11,
+            GoldenStore.LEVEL_11_REVOKED);
 
     private final Path temporary;
     private final Path directory;
@@ -65,6 +78,9 @@ class StoredServerTest {
                     .as("the previous release can still be started")
                     .isEqualTo(Math.max(store.level(), FeatureLevel.BASELINE));
             new GoldenServer(flare.objects()).put("/open/later", "later");
+            if (!Rounds.isAll() && FINALIZED_IN_ALL_ROUNDS.contains(store)) {
+                return;
+            }
             // The request is rejected until the session of the killed older process has expired.
             await().atMost(LIMIT)
                     .ignoreExceptionsInstanceOf(IOException.class)

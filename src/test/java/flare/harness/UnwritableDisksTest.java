@@ -52,8 +52,14 @@ class UnwritableDisksTest {
         images.forEach(LoopImage::close);
     }
 
+    @Test
+    void startsReadsAndDeletesWithOneDirectoryOnAFullDisk() throws Exception {
+        startsReadsAndDeletesOnAFullDisk(1);
+    }
+
     @ParameterizedTest
     @ValueSource(ints = {1, 6})
+    @Tag("full")
     void startsReadsAndDeletesOnAFullDisk(int directories) throws Exception {
         LoopImage image = mount("disk", 512);
         ServerProcess server = create(IntStream.range(0, directories)
@@ -100,6 +106,7 @@ class UnwritableDisksTest {
     }
 
     @Test
+    @Tag("full")
     void oneReadOnlyDirectoryServesReadsBeforeAndAfterARestart() throws Exception {
         LoopImage image = mount("disk", 256);
         ServerProcess server = create(List.of(image.mountPoint().resolve("data")));

@@ -7,6 +7,7 @@ import flare.data.DataNodeException.Kind;
 import flare.data.disk.ForgetfulDisk;
 import flare.model.ChunkId;
 import flare.testing.Results;
+import flare.testing.Rounds;
 import flare.testing.Seed;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -47,7 +48,7 @@ class ChunkStoreModelTest {
 
     @Test
     void matchesAMapInRandomHistories() {
-        run(1000, 40, 60);
+        run(1000, Rounds.of(16, 40), 60);
     }
 
     @Tag("full")

@@ -2,6 +2,7 @@ package flare.sync.replication.transfer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import flare.testing.Rounds;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -16,7 +17,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("slow")
 class S3ConvergenceTest {
 
-    private static final int SEEDS = Integer.getInteger("seeds", 200);
+    private static final int SEEDS = Integer.getInteger("seeds", Rounds.of(50, 200));
     private static final int MAX_STEPS = 40;
     private static final int MAX_ROUNDS = 500;
 
