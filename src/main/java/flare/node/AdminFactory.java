@@ -125,7 +125,7 @@ final class AdminFactory {
                 settings.session().expireAfter(),
                 System::nanoTime);
         check.passWhile(opened.raft()::isReadOnly);
-        shutdown.repeat("serving check", system, Duration.ZERO, ServingCheck.SAMPLE_INTERVAL, check::sample);
+        shutdown.repeat("serving check", Duration.ZERO, ServingCheck.SAMPLE_INTERVAL, check::sample);
         return check;
     }
 }

@@ -16,7 +16,6 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.IntSupplier;
-import org.apache.pekko.actor.typed.ActorSystem;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
@@ -45,11 +44,11 @@ final class AdminTokens {
     }
 
     /** Stores a derived token, and keeps its file up to date. */
-    void start(ActorSystem<?> system, ShutdownStack shutdown) {
+    void start(ShutdownStack shutdown) {
         if (derived) {
             store();
             Duration interval = settings.node().clusterSecretReloadInterval();
-            shutdown.repeat("admin token", system, interval, interval, this::store);
+            shutdown.repeat("admin token", interval, interval, this::store);
         }
     }
 

@@ -92,7 +92,7 @@ final class ApiRole {
         this.metrics = metrics;
         this.audit = audit;
         this.shutdown = shutdown;
-        this.https = Https.start(system, settings, metrics, shutdown);
+        this.https = Https.start(settings, metrics, shutdown);
         this.opened = new OpenedMetadata(system, settings, disks, metrics, nodesTls, shutdown);
     }
 
@@ -206,8 +206,8 @@ final class ApiRole {
                         objects.locator(),
                         replication::administration,
                         new Lazy<>(() -> storeBackups.createAdministration(repair))));
-        coding.start(system, admin.settings(), shutdown);
-        protection.drainFormerNodes(local.former(), system, shutdown);
+        coding.start(admin.settings(), shutdown);
+        protection.drainFormerNodes(local.former(), shutdown);
         Runnable refreshNodes = () -> {
             // An earlier refresh could report a ready cluster that lacks nodes or storage formats.
             if (repair.hasRegisteredNodes() && opened.hasInitialLevel()) {

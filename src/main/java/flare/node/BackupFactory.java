@@ -9,6 +9,7 @@ import flare.metadata.PeerIds;
 import flare.metadata.backup.BackupSchedule;
 import flare.node.process.ShutdownStack;
 import flare.util.DaemonThreads;
+import flare.util.Poller;
 import flare.util.io.DiskSet;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -16,8 +17,6 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 
 /** Starts the scheduled metadata backups of an API node. */
 record BackupFactory(Settings settings, Optional<DiskSet> disks, OpenedMetadata opened) {
@@ -52,22 +51,21 @@ record BackupFactory(Settings settings, Optional<DiskSet> disks, OpenedMetadata 
                 new BackupSchedule.Destination(this::directories, owner, reserve),
                 () -> opened.metadata().export().toCompletableFuture().join(),
                 InstantSource.system());
-        // Use a separate thread, because a disk or a network file system may hang.
-        ScheduledExecutorService thread = DaemonThreads.scheduler("metadata-backup");
-        long periodMillis = Math.max(
+        // Use a separate poller, because a disk or a network file system may hang.
+        Poller poller = new Poller();
+        Duration period = Duration.ofMillis(Math.max(
                 1000,
-                Math.min(CHECK_INTERVAL.toMillis(), settings.backup().interval().toMillis()));
-        thread.execute(schedule::refresh);
+                Math.min(CHECK_INTERVAL.toMillis(), settings.backup().interval().toMillis())));
+        poller.execute(schedule::refresh);
         if (isOn) {
-            var _ = thread.scheduleWithFixedDelay(
-                    schedule::runIfDue, periodMillis, periodMillis, TimeUnit.MILLISECONDS);
+            poller.repeat(period, period, schedule::runIfDue);
         }
         BlockingMetadata metadata =
                 new BlockingMetadata(opened.metadata(), settings.repair().callTimeout());
-        new OutdatedBackups(metadata, schedule, isOn, thread).start();
+        new OutdatedBackups(metadata, schedule, isOn, poller).start();
         shutdown.add("metadata backups", () -> {
-            thread.shutdownNow();
-            DaemonThreads.stop(thread, "A metadata backup");
+            poller.shutdownNow();
+            DaemonThreads.stop(poller, "A metadata backup");
         });
         return schedule;
     }

@@ -23,7 +23,6 @@ import java.util.function.BiFunction;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import org.apache.pekko.actor.typed.ActorSystem;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -71,8 +70,7 @@ final class ClusterJoin {
         this.dueNanos = nanoTime.getAsLong();
     }
 
-    static ClusterJoin start(
-            ActorSystem<?> system, Settings settings, ClusterSecret secret, DataRole data, ShutdownStack shutdown) {
+    static ClusterJoin start(Settings settings, ClusterSecret secret, DataRole data, ShutdownStack shutdown) {
         PeerCalls calls = new PeerCalls(secret, () -> PeerCalls.UNKNOWN, "");
         String own = settings.node().advertise().orElseThrow();
         ClusterJoin join = new ClusterJoin(
@@ -89,7 +87,7 @@ final class ClusterJoin {
                                 TIMEOUT)
                         .thenApply(body -> PeerCalls.parse(body, JoinReport.class, "the result of a join")),
                 System::nanoTime);
-        shutdown.repeat("announcement of the disks", system, Duration.ZERO, TICK, join::tick);
+        shutdown.repeat("announcement of the disks", Duration.ZERO, TICK, join::tick);
         return join;
     }
 

@@ -9,16 +9,15 @@ import flare.node.process.ShutdownStack;
 import flare.telemetry.Metrics;
 import java.time.Clock;
 import java.util.Optional;
-import org.apache.pekko.actor.typed.ActorSystem;
 
 /** The optional certificate of the S3 endpoint. It is loaded at startup and reloaded when its files change. */
 record Https(Optional<ServedCertificate> certificate) {
 
-    static Https start(ActorSystem<?> system, Settings settings, Metrics metrics, ShutdownStack shutdown) {
+    static Https start(Settings settings, Metrics metrics, ShutdownStack shutdown) {
         TlsSettings tls = settings.http().tls();
         Https https = new Https(load(tls));
         https.certificate.ifPresent(served -> {
-            shutdown.repeat("certificate", system, tls.reloadInterval(), tls.reloadInterval(), served::refresh);
+            shutdown.repeat("certificate", tls.reloadInterval(), tls.reloadInterval(), served::refresh);
             metrics.gauge(
                     "flare.tls.certificate.not.after",
                     "Unix time at which the certificate of the S3 endpoint expires",

@@ -17,11 +17,10 @@ import flare.model.layout.FailureDomain;
 import flare.model.layout.Machine;
 import flare.model.layout.StripeCapacity;
 import flare.node.process.ShutdownStack;
+import flare.util.Poller;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import org.apache.pekko.actor.Cancellable;
-import org.apache.pekko.actor.typed.ActorSystem;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -63,11 +62,10 @@ final class InitialCoding {
         return notReadyReason;
     }
 
-    void start(ActorSystem<?> system, SettingsAdministration administration, ShutdownStack shutdown) {
+    void start(SettingsAdministration administration, ShutdownStack shutdown) {
         if (notReadyReason.isPresent()) {
-            Cancellable polls =
-                    shutdown.repeat("initial coding", system, Duration.ZERO, POLL_INTERVAL, () -> poll(administration));
-            var _ = ready.thenRun(polls::cancel);
+            Poller polls = shutdown.repeat("initial coding", Duration.ZERO, POLL_INTERVAL, () -> poll(administration));
+            var _ = ready.thenRun(polls::shutdown);
         }
     }
 

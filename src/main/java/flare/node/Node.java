@@ -123,12 +123,12 @@ public final class Node implements AutoCloseable {
         if (settings.node().isApi()) {
             Preloader.await();
         }
-        secret.watch(system, settings.node().clusterSecretReloadInterval(), metrics, shutdown);
+        secret.watch(settings.node().clusterSecretReloadInterval(), metrics, shutdown);
         AdminTokens tokens = new AdminTokens(settings, secret.secret(), launch);
-        tokens.start(system, shutdown);
+        tokens.start(shutdown);
         AdminServer admin = new AdminServer(system, settings, metrics, audit, tokens);
         shutdown.add("admin port", admin::close);
-        NodesTls tls = NodesTls.start(system, settings, launch, secret.secret(), metrics, shutdown);
+        NodesTls tls = NodesTls.start(settings, launch, secret.secret(), metrics, shutdown);
         ClusterIdentity cluster = new ClusterIdentity();
         DataNodeClients clients = new DataNodeClients(
                 system,
@@ -144,7 +144,7 @@ public final class Node implements AutoCloseable {
         RequiredFiles.add(files, settings, secret, data);
         if (!settings.node().isApi()) {
             Optional<ClusterJoin> join = settings.node().dataOnly()
-                    ? Optional.of(ClusterJoin.start(system, settings, secret.secret(), data, shutdown))
+                    ? Optional.of(ClusterJoin.start(settings, secret.secret(), data, shutdown))
                     : Optional.empty();
             LocalProcess process = LocalProcess.dataOnly(
                     () -> data.disks()

@@ -12,7 +12,6 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Clock;
 import java.util.Optional;
-import org.apache.pekko.actor.typed.ActorSystem;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -28,19 +27,13 @@ record NodesTls(Optional<NodeCertificate> certificate, Optional<NodeCertificate>
     private static final Logger LOG = LoggerFactory.getLogger(NodesTls.class);
 
     static NodesTls start(
-            ActorSystem<?> system,
-            Settings settings,
-            Launch launch,
-            ClusterSecret secret,
-            Metrics metrics,
-            ShutdownStack shutdown) {
+            Settings settings, Launch launch, ClusterSecret secret, Metrics metrics, ShutdownStack shutdown) {
         NodeTlsSettings set = settings.nodesTls();
         Optional<NodeCertificate> certificate = set.auto()
                 ? Optional.of(NodeCertificate.derived(secret::authoritySeeds, Clock.systemUTC()))
                 : load(set);
         certificate.ifPresent(used -> {
-            shutdown.repeat(
-                    "certificate between nodes", system, set.reloadInterval(), set.reloadInterval(), used::refresh);
+            shutdown.repeat("certificate between nodes", set.reloadInterval(), set.reloadInterval(), used::refresh);
             metrics.gauge(
                     "flare.nodes.tls.certificate.not.after",
                     "Unix time at which this process's certificate for connections between nodes expires",

@@ -128,13 +128,9 @@ final class ObjectsFactory {
         }
 
         shutdown.repeat(
-                "encryption keys",
-                system,
-                KEYS_PERIOD,
-                KEYS_PERIOD,
-                () -> keys.state().exceptionally(unread -> keys.known()));
-        shutdown.repeat("encryption key shares", system, Duration.ZERO, PROTECTION_PERIOD, keys::reviewProtection);
-        shutdown.repeat("encryption key file", system, KEY_FILE_PERIOD, KEY_FILE_PERIOD, keys::checkFile);
+                "encryption keys", KEYS_PERIOD, KEYS_PERIOD, () -> keys.state().exceptionally(unread -> keys.known()));
+        shutdown.repeat("encryption key shares", Duration.ZERO, PROTECTION_PERIOD, keys::reviewProtection);
+        shutdown.repeat("encryption key file", KEY_FILE_PERIOD, KEY_FILE_PERIOD, keys::checkFile);
         watchVault(keys);
         metrics.gauge(
                 "flare.encryption.keys.memory.only",
@@ -145,7 +141,7 @@ final class ObjectsFactory {
 
     private void watchVault(EncryptionKeys keys) {
         AtomicBoolean running = new AtomicBoolean();
-        shutdown.repeat("Vault", system, Duration.ZERO, VAULT_PERIOD, () -> {
+        shutdown.repeat("Vault", Duration.ZERO, VAULT_PERIOD, () -> {
             if (running.compareAndSet(false, true)) {
                 CompletableFuture.completedStage(keys)
                         .thenCompose(EncryptionKeys::reviewVault)

@@ -259,7 +259,7 @@ final class OpenedMetadata {
     private void maintainReserve() {
         SpaceReserve reserve = new SpaceReserve(metaDirectory());
         reserve.create();
-        shutdown.repeat("space reserve", system, Duration.ZERO, RESERVE_PERIOD, reserve::maintain);
+        shutdown.repeat("space reserve", Duration.ZERO, RESERVE_PERIOD, reserve::maintain);
     }
 
     private void logOwnName() {

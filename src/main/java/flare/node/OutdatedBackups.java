@@ -9,12 +9,10 @@ import flare.metadata.WorkerCursor;
 import flare.metadata.backup.BackupSchedule;
 import flare.metadata.codec.EntryCodec;
 import flare.model.encryption.MasterKey;
+import flare.util.Poller;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -24,7 +22,7 @@ import org.slf4j.LoggerFactory;
  * a recode, after the moves that follow a change of the nodes, and after the store was put back from an older copy.
  * It is also replaced after a move to or from Vault, after which the key that the backup needs may be gone.
  * A backup after a recode also releases the replaced
- * blobs (invariant E15). All work runs on the thread of the schedule.
+ * blobs (invariant E15). All work runs on the poller of the schedule.
  */
 final class OutdatedBackups {
     private static final Logger LOG = LoggerFactory.getLogger(OutdatedBackups.class);
@@ -36,19 +34,18 @@ final class OutdatedBackups {
     private final BlockingMetadata metadata;
     private final BackupSchedule schedule;
     private final boolean isScheduled;
-    private final ScheduledExecutorService thread;
+    private final Poller poller;
     private final Runnable wake;
     private boolean sawMoves;
     /** The file keys in Vault as of the newest backup. */
     private Set<String> coveredKeys = Set.of();
 
     /** @param isScheduled false if the store makes no periodic backups */
-    OutdatedBackups(
-            BlockingMetadata metadata, BackupSchedule schedule, boolean isScheduled, ScheduledExecutorService thread) {
+    OutdatedBackups(BlockingMetadata metadata, BackupSchedule schedule, boolean isScheduled, Poller poller) {
         this.metadata = metadata;
         this.schedule = schedule;
         this.isScheduled = isScheduled;
-        this.thread = thread;
+        this.poller = poller;
         this.wake = () -> pollAfter(Duration.ZERO);
     }
 
@@ -57,11 +54,7 @@ final class OutdatedBackups {
     }
 
     private void pollAfter(Duration pause) {
-        try {
-            var _ = thread.schedule(this::poll, pause.toMillis(), TimeUnit.MILLISECONDS);
-        } catch (RejectedExecutionException e) {
-            LOG.debug("The backups have stopped", e);
-        }
+        poller.schedule(pause, this::poll);
     }
 
     private void poll() {

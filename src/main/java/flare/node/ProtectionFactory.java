@@ -10,10 +10,9 @@ import flare.metadata.WorkerCursor;
 import flare.model.FlareException;
 import flare.node.process.Await;
 import flare.node.process.ShutdownStack;
+import flare.util.Poller;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import org.apache.pekko.actor.Cancellable;
-import org.apache.pekko.actor.typed.ActorSystem;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -45,7 +44,7 @@ final class ProtectionFactory {
     }
 
     /** Empties the data nodes of a single directory that has become a disk, if this process has any. */
-    void drainFormerNodes(FormerNodes former, ActorSystem<?> system, ShutdownStack shutdown) {
+    void drainFormerNodes(FormerNodes former, ShutdownStack shutdown) {
         if (former.isEmpty()) {
             return;
         }
@@ -59,9 +58,9 @@ final class ProtectionFactory {
                 LOG.debug("Cannot drain the former data nodes, retrying", e);
             }
         };
-        Cancellable steps = shutdown.repeat(
-                "former data nodes", system, Duration.ZERO, settings.repair().interval(), step);
-        var _ = removed.thenRun(steps::cancel);
+        Poller steps = shutdown.repeat(
+                "former data nodes", Duration.ZERO, settings.repair().interval(), step);
+        var _ = removed.thenRun(steps::shutdown);
     }
 
     /** Delays the start of a store that has just grown, so that it does not accept writes with one copy. */

@@ -63,7 +63,7 @@ final class RequiredFiles {
     static RequiredFilesCheck start(ActorSystem<?> system, Metrics metrics, ShutdownStack shutdown) {
         ExecutionContextExecutor blocking = system.dispatchers().lookup(DispatcherSelector.blocking());
         RequiredFilesCheck files = new RequiredFilesCheck(blocking);
-        shutdown.repeat("required files", system, PERIOD, PERIOD, files::check);
+        shutdown.repeat("required files", PERIOD, PERIOD, files::check);
         metrics.gauge(
                 "flare.required.files.problems",
                 "Number of files needed for a restart that are missing, unreadable, or changed in a way "

@@ -33,7 +33,6 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
-import org.apache.pekko.actor.typed.ActorSystem;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -54,11 +53,11 @@ final class Secrets {
     record Loaded(ClusterSecret secret, Optional<ClusterSecretFile> file, Optional<ClusterSecretCopies> copies) {
 
         /** Starts reloading the secret when its files change. */
-        void watch(ActorSystem<?> system, Duration interval, Metrics metrics, ShutdownStack shutdown) {
+        void watch(Duration interval, Metrics metrics, ShutdownStack shutdown) {
             file.<Runnable>map(watched -> watched::refresh)
                     .or(() -> copies.map(watched -> watched::refresh))
                     .ifPresent(refresh -> {
-                        shutdown.repeat("cluster secret", system, interval, interval, refresh);
+                        shutdown.repeat("cluster secret", interval, interval, refresh);
                         metrics.gauge(
                                 "flare.cluster.secret.stale",
                                 "1 if the cluster secret file has changed but cannot be loaded",

@@ -13,6 +13,7 @@ import ch.qos.logback.core.encoder.LayoutWrappingEncoder;
 import ch.qos.logback.core.filter.Filter;
 import ch.qos.logback.core.spi.FilterReply;
 import flare.config.LogSettings;
+import flare.util.Unlogged;
 import java.time.Duration;
 import java.util.List;
 import org.slf4j.LoggerFactory;

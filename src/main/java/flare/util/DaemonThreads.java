@@ -2,15 +2,18 @@ package flare.util;
 
 import java.time.Duration;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.slf4j.LoggerFactory;
 
-/** Creates named daemon threads. Callers share no threads, so a hung disk or connection blocks only its own user. */
+/** Creates named daemon threads. */
 public final class DaemonThreads {
+
+    /** An unused thread of a pool ends after this time. */
+    static final Duration IDLE_TIME = Duration.ofSeconds(3);
 
     private static final long STOP_SECONDS = 5;
 
@@ -39,15 +42,10 @@ public final class DaemonThreads {
         return task -> create(prefix + "-" + number.incrementAndGet(), task);
     }
 
-    /** Returns a new scheduler with one thread. */
-    public static ScheduledExecutorService scheduler(String name) {
-        return Executors.newSingleThreadScheduledExecutor(named(name));
-    }
-
-    /** Runs the task with a pause between runs, until the timer is shut down or the task throws. */
-    public static void repeat(ScheduledExecutorService timer, Duration firstDelay, Duration pause, Runnable task) {
-        var _ = timer.scheduleWithFixedDelay(
-                task, firstDelay.toNanos(), Math.max(1, pause.toNanos()), TimeUnit.NANOSECONDS);
+    /** Returns a pool without a size limit. It reuses the thread that ran last, so that the unneeded threads end. */
+    public static ExecutorService onDemand(ThreadFactory factory) {
+        return new ThreadPoolExecutor(
+                0, Integer.MAX_VALUE, IDLE_TIME.toMillis(), TimeUnit.MILLISECONDS, new SynchronousQueue<>(), factory);
     }
 
     /**

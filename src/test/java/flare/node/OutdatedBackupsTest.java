@@ -19,6 +19,7 @@ import flare.metadata.state.StoredMetadata;
 import flare.model.encryption.MasterKey;
 import flare.model.encryption.VaultWrapping;
 import flare.model.encryption.WrappedKey;
+import flare.util.Poller;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -31,8 +32,6 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -43,7 +42,7 @@ import org.junit.jupiter.api.io.TempDir;
 class OutdatedBackupsTest {
     private static final long ABANDONED_INDEX = 1000;
 
-    private final ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor();
+    private final Poller thread = new Poller();
     private Instant now = Instant.parse("2027-01-01T00:00:00Z");
     private long logIndex = ABANDONED_INDEX;
     private StoredMetadata stored;

@@ -10,7 +10,7 @@ import flare.sync.backup.Verification;
 import flare.sync.backup.files.Manifest;
 import flare.sync.backup.files.Name;
 import flare.sync.backup.files.Repository;
-import flare.util.DaemonThreads;
+import flare.util.Poller;
 import flare.util.io.IoReason;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -20,7 +20,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
@@ -52,9 +51,9 @@ abstract class BackupReading implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        ScheduledExecutorService timer = DaemonThreads.scheduler("backup-progress");
+        Poller timer = new Poller();
         try (ProgressLine line = new ProgressLine(spec.commandLine().getErr(), "Reading", ProgressLine.onTerminal())) {
-            DaemonThreads.repeat(timer, PROGRESS_INTERVAL, PROGRESS_INTERVAL, () -> {
+            timer.repeat(PROGRESS_INTERVAL, PROGRESS_INTERVAL, () -> {
                 if (meter.doneBytes() < meter.totalBytes()) {
                     line.show(meter.doneBytes(), meter.totalBytes(), this::describeProgress);
                 } else {
@@ -62,7 +61,7 @@ abstract class BackupReading implements Callable<Integer> {
                 }
             });
             if (!ProgressLine.onTerminal()) {
-                DaemonThreads.repeat(timer, LOG_INTERVAL, LOG_INTERVAL, () -> {
+                timer.repeat(LOG_INTERVAL, LOG_INTERVAL, () -> {
                     if (meter.doneBytes() < meter.totalBytes()) {
                         spec.commandLine().getErr().println("Read " + describeProgress());
                     }

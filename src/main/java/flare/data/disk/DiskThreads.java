@@ -1,12 +1,12 @@
 package flare.data.disk;
 
 import flare.model.FlareException;
+import flare.util.BoundedExecutor;
 import flare.util.DaemonThreads;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -17,66 +17,48 @@ import java.util.function.Supplier;
  */
 public final class DiskThreads implements Executor, AutoCloseable {
 
-    private static final long IDLE_SECONDS = 30;
     private static final long CLOSE_SECONDS = 30;
 
     /** The disk is considered hung if all threads are busy and no task starts or finishes for this long. */
     private static final long HUNG_NANOS = TimeUnit.SECONDS.toNanos(2);
 
-    private final Pool pool;
-    private final Pool priorityPool;
-    private final SerialExecutor serial;
+    private final ExecutorService threads;
+    private final BoundedExecutor pool;
+    private final BoundedExecutor priority;
+    private final BoundedExecutor serial = new BoundedExecutor(1, this);
+    private final LongSupplier nanoTime;
+    private volatile long lastProgressNanos;
 
-    public DiskThreads(String name, int threads) {
-        this(name, threads, System::nanoTime);
+    public DiskThreads(String name, int limit) {
+        this(name, limit, System::nanoTime);
     }
 
-    public DiskThreads(String name, int threads, LongSupplier nanoTime) {
-        pool = new Pool(name, threads, nanoTime);
-        priorityPool = new Pool(name + "-beside", 1, nanoTime);
-        serial = new SerialExecutor(pool);
+    public DiskThreads(String name, int limit, LongSupplier nanoTime) {
+        this.threads = DaemonThreads.onDemand(DaemonThreads.numbered(name));
+        this.pool = new BoundedExecutor(limit, threads);
+        this.priority = new BoundedExecutor(1, threads);
+        this.nanoTime = nanoTime;
+        this.lastProgressNanos = nanoTime.getAsLong();
     }
 
-    private static final class Pool extends ThreadPoolExecutor {
-
-        private final LongSupplier nanoTime;
-        private volatile long lastProgressNanos;
-
-        Pool(String name, int threads, LongSupplier nanoTime) {
-            super(
-                    threads,
-                    threads,
-                    IDLE_SECONDS,
-                    TimeUnit.SECONDS,
-                    new LinkedBlockingQueue<>(),
-                    DaemonThreads.numbered(name));
-            this.nanoTime = nanoTime;
-            this.lastProgressNanos = nanoTime.getAsLong();
-            allowCoreThreadTimeOut(true);
-        }
-
-        @Override
-        protected void beforeExecute(Thread thread, Runnable work) {
-            lastProgressNanos = nanoTime.getAsLong();
-        }
-
-        @Override
-        protected void afterExecute(Runnable work, Throwable failure) {
-            lastProgressNanos = nanoTime.getAsLong();
-        }
-
-        boolean isHung() {
-            return getActiveCount() == getMaximumPoolSize() && nanoTime.getAsLong() - lastProgressNanos > HUNG_NANOS;
-        }
+    private boolean isHung() {
+        return pool.isFull() && nanoTime.getAsLong() - lastProgressNanos > HUNG_NANOS;
     }
 
     @Override
     public void execute(Runnable work) {
-        pool.execute(work);
+        pool.execute(() -> {
+            lastProgressNanos = nanoTime.getAsLong();
+            try {
+                work.run();
+            } finally {
+                lastProgressNanos = nanoTime.getAsLong();
+            }
+        });
     }
 
     public <T> CompletionStage<T> call(Supplier<T> work) {
-        return call(work, pool);
+        return call(work, this);
     }
 
     /** Runs the work on the serial executor. Used for pack writes, which are serialized anyway. */
@@ -93,7 +75,7 @@ public final class DiskThreads implements Executor, AutoCloseable {
      * the work joins the normal queue instead, so that the health check does time out.
      */
     public <T> CompletionStage<T> callWithPriority(Supplier<T> work) {
-        return call(work, pool.isHung() ? pool : priorityPool);
+        return call(work, isHung() ? this : priority);
     }
 
     private static <T> CompletionStage<T> call(Supplier<T> work, Executor on) {
@@ -108,8 +90,9 @@ public final class DiskThreads implements Executor, AutoCloseable {
     /** Waits for the queued tasks to finish. */
     @Override
     public void close() {
-        priorityPool.shutdown();
+        priority.shutdown();
         pool.shutdown();
+        threads.shutdown();
         try {
             if (!pool.awaitTermination(CLOSE_SECONDS, TimeUnit.SECONDS)) {
                 throw new IllegalStateException("Disk operations did not finish within " + CLOSE_SECONDS + " s");

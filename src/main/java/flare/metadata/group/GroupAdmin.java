@@ -13,7 +13,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Supplier;
 import org.apache.ratis.protocol.Message;
@@ -29,7 +28,7 @@ public final class GroupAdmin implements RaftPeers, Closeable {
     private static final ByteString CHECK_PREFIX = ByteString.copyFromUtf8("fsck 1 ");
     private static final int FIRST_LIST_ATTEMPTS = 3;
 
-    private final ExecutorService threads = Executors.newCachedThreadPool(DaemonThreads.named("raft-members"));
+    private final ExecutorService threads = DaemonThreads.onDemand(DaemonThreads.named("raft-members"));
     private final String ownId;
     private final GroupClient client;
     private final RequestedChanges changes;

@@ -4,20 +4,19 @@ import flare.metadata.PeerIds;
 import flare.metadata.files.RestoredGroup;
 import flare.metadata.files.SupersededMarker;
 import flare.metadata.group.RaftMembers.Member;
-import flare.util.DaemonThreads;
+import flare.util.Poller;
 import flare.util.io.IoReason;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
@@ -62,18 +61,21 @@ public final class GroupBeacon implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(GroupBeacon.class);
     private static final Duration PERIOD = Duration.ofSeconds(1);
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
-    private static final int THREADS = 4;
+
+    /** The period for a machine that had the group at the last contact. Its first failed contact ends before the DNS cache expires. */
+    private static final Duration MEMBER_PERIOD = Duration.ofSeconds(3);
 
     private final List<Member> targets;
     private final boolean byName;
     private final OwnGroup own;
     private final AtomicBoolean outdated = new AtomicBoolean();
     private final Set<Member> foreign = ConcurrentHashMap.newKeySet();
+    private final Set<Member> hasGroup = ConcurrentHashMap.newKeySet();
     private final RaftGroupId group;
     private final RaftTransport transport;
     private final Consumer<String> onOutdated;
-    private final ScheduledExecutorService timer =
-            Executors.newScheduledThreadPool(THREADS, DaemonThreads.named("raft-beacon"));
+    private final List<Poller> pollers = new ArrayList<>();
+    private final Poller reporter = new Poller();
     private @Nullable PeerRpc rpc;
 
     /** @param onOutdated receives a message if another machine runs metadata that a later restore has created */
@@ -93,7 +95,12 @@ public final class GroupBeacon implements AutoCloseable {
         PeerRpc opened = new PeerRpc(TIMEOUT, transport);
         rpc = opened;
         for (Member target : targets) {
-            DaemonThreads.repeat(timer, Duration.ZERO, PERIOD, () -> contact(opened, target));
+            Poller poller = new Poller();
+            pollers.add(poller);
+            poller.repeat(
+                    Duration.ZERO,
+                    () -> hasGroup.contains(target) ? MEMBER_PERIOD : PERIOD,
+                    () -> contact(opened, target));
         }
     }
 
@@ -103,8 +110,10 @@ public final class GroupBeacon implements AutoCloseable {
             if (byName || isMember(target)) {
                 opened.info(target.toPeer(), group);
                 foreign.remove(target);
+                hasGroup.add(target);
             }
         } catch (IOException | RuntimeException e) {
+            hasGroup.remove(target);
             LOG.trace("{} does not have the group", target, e);
             if (isGroupMismatch(e) && foreign.add(target)) {
                 LOG.error(
@@ -156,7 +165,7 @@ public final class GroupBeacon implements AutoCloseable {
                 .toArray(CompletableFuture[]::new);
         var _ = CompletableFuture.allOf(writes)
                 .orTimeout(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
-                .whenCompleteAsync((done, failure) -> onOutdated.accept(message), timer);
+                .whenCompleteAsync((done, failure) -> onOutdated.accept(message), reporter);
     }
 
     private static void mark(Path directory, String message) {
@@ -195,7 +204,8 @@ public final class GroupBeacon implements AutoCloseable {
 
     @Override
     public synchronized void close() {
-        timer.shutdownNow();
+        pollers.forEach(Poller::shutdownNow);
+        reporter.shutdownNow();
         try {
             if (rpc != null) {
                 rpc.close();

@@ -2,12 +2,11 @@ package flare.metadata.group;
 
 import flare.metadata.PeerIds;
 import flare.model.FlareException;
-import flare.util.DaemonThreads;
+import flare.util.Poller;
 import java.io.Closeable;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.apache.ratis.protocol.RaftPeer;
@@ -49,7 +48,7 @@ public final class MembershipWatch implements Closeable {
     private final GroupClient client;
     private final OwnMembership membership;
     private final Events events;
-    private final ScheduledExecutorService timer = DaemonThreads.scheduler("raft-membership");
+    private final Poller timer = new Poller();
     private volatile boolean joining;
     private boolean addressRecorded;
     private int silent;
@@ -66,7 +65,7 @@ public final class MembershipWatch implements Closeable {
     }
 
     public void start() {
-        DaemonThreads.repeat(timer, Duration.ZERO, PERIOD, this::check);
+        timer.repeat(Duration.ZERO, PERIOD, this::check);
     }
 
     /** Returns true until the leader has confirmed that this peer is a member. */

@@ -1,20 +1,19 @@
 package flare.metadata.peer;
 
+import flare.metadata.ChangeSignal;
 import flare.metadata.PeerIds;
 import flare.metadata.files.RestoreRecord;
 import flare.metadata.group.GroupBeacon;
 import flare.metadata.raft.PeerCondition;
 import flare.metadata.raft.PeerStart;
 import flare.metadata.raft.RatisNode;
-import flare.util.DaemonThreads;
+import flare.util.Poller;
 import java.io.IOException;
-import java.time.Clock;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
@@ -26,13 +25,16 @@ import org.slf4j.LoggerFactory;
  * The Raft peers of a process: one in its data directory, or several on its disks. One of them serves the process at a time.
  * A peer that fails is closed and replaced while the others continue (decision 0059).
  *
- * <p>The monitor thread closes and restarts peers, and never waits for a disk or for the group. {@link PeerManager}
+ * <p>The monitor closes and restarts peers, and never waits for a disk or for the group. {@link PeerManager}
  * makes the changes that need a majority.
  */
 final class LocalPeers implements Peers {
 
     private static final Logger LOG = LoggerFactory.getLogger(LocalPeers.class);
     private static final Duration PERIOD = Duration.ofMillis(100);
+    /** The period while the store is idle and has a leader. */
+    private static final Duration IDLE_PERIOD = Duration.ofSeconds(1);
+
     private static final Duration LOG_INTERVAL = Duration.ofSeconds(30);
     /** An election normally ends within this time. */
     private static final Duration ELECTION_LIMIT = Duration.ofSeconds(5);
@@ -41,28 +43,35 @@ final class LocalPeers implements Peers {
     private final PeerLauncher launcher;
     private final PeerManager manager;
     private final GroupBeacon beacon;
+    private final ChangeSignal changes;
     private final double reserve;
     private final Consumer<Throwable> onFailure;
     private final AtomicLong appliedIndex = new AtomicLong(-1);
     private final AtomicBoolean stopping = new AtomicBoolean();
-    private final ScheduledExecutorService monitor = DaemonThreads.scheduler("peer-monitor");
+    private final Poller monitor = new Poller();
     private volatile OpenPeer serving;
     private volatile Optional<String> noMajority = Optional.empty();
     private volatile boolean closed;
 
-    // Only the monitor thread uses the following fields.
+    // Only the monitor uses the following fields.
     private long leaderSeenNanos = System.nanoTime();
     private long nextLogNanos = System.nanoTime();
+    private boolean isHealthy;
 
     private LocalPeers(
-            PeerSlots slots, PeerStartup.Result startup, double reserve, Clock clock, Consumer<Throwable> onFailure) {
+            PeerSlots slots,
+            PeerStartup.Result startup,
+            double reserve,
+            RatisNode.Replicated replicated,
+            Consumer<Throwable> onFailure) {
+        this.changes = replicated.changes();
         this.slots = slots;
         this.launcher = startup.launcher();
         this.serving = startup.first();
         this.reserve = reserve;
         this.onFailure = onFailure;
         launcher.restrictTo(serving.node().members().group());
-        this.manager = new PeerManager(this::choose, slots, startup, reserve, clock);
+        this.manager = new PeerManager(this::choose, slots, startup, reserve, replicated.clock(), changes);
         this.beacon = new GroupBeacon(
                 launcher.configured(),
                 new GroupBeacon.OwnGroup(
@@ -90,8 +99,8 @@ final class LocalPeers implements Peers {
         PeerSlots slots = new PeerSlots(disks.set(), options.directory());
         try {
             PeerStartup.Result startup = new PeerStartup(options, disks, replicated, slots).run();
-            LocalPeers peers = new LocalPeers(slots, startup, options.raft().reserve(), replicated.clock(), onFailure);
-            DaemonThreads.repeat(peers.monitor, Duration.ZERO, PERIOD, peers::check);
+            LocalPeers peers = new LocalPeers(slots, startup, options.raft().reserve(), replicated, onFailure);
+            peers.monitor.repeat(Duration.ZERO, peers::period, peers::check);
             if (slots.hasDisks()) {
                 peers.manager.start();
             }
@@ -108,9 +117,14 @@ final class LocalPeers implements Peers {
         }
     }
 
+    private Duration period() {
+        return isHealthy && changes.isQuietFor(ChangeSignal.SETTLE_TIME) ? IDLE_PERIOD : PERIOD;
+    }
+
     private void check() {
         try {
             slots.update();
+            isHealthy = !slots.hasDisks();
             if (!slots.hasDisks()) {
                 slots.all()
                         .forEach(slot -> slot.lastFailure()
@@ -147,6 +161,7 @@ final class LocalPeers implements Peers {
             }
             launcher.serveSeedPort(node, PeerPlan.ids(slots.states()));
             checkMajority(node, hasLeader, overdue);
+            isHealthy = hasLeader && slots.states().stream().noneMatch(SlotState::isBusy);
         } catch (RuntimeException e) {
             LOG.warn("Cannot check the local Raft peers, retrying", e);
         }

@@ -24,7 +24,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
-import java.util.concurrent.ExecutorService;
 import java.util.function.Supplier;
 
 /** A running Raft peer and the calls in flight to it. It has its own query threads, because its disk may hang. */
@@ -44,7 +43,7 @@ final class OpenPeer implements Closeable {
     private final boolean mayBlockCallers;
     private final FullScans scans;
     private final PeerCheck check;
-    private final ExecutorService readers = QueryThreads.start();
+    private final Executor readers = QueryThreads.start();
     private final Map<Object, CompletableFuture<?>> inFlight = new ConcurrentHashMap<>();
 
     /** @param mayBlockCallers false if other local peers can take over, so that no caller may get stuck on this peer */
@@ -177,10 +176,6 @@ final class OpenPeer implements Closeable {
 
     @Override
     public void close() throws IOException {
-        try {
-            node.close();
-        } finally {
-            readers.shutdown();
-        }
+        node.close();
     }
 }

@@ -1,5 +1,6 @@
 package flare.metadata.peer;
 
+import flare.metadata.ChangeSignal;
 import flare.metadata.ClusterState;
 import flare.metadata.FeatureLevel;
 import flare.metadata.PeerIds;
@@ -15,7 +16,7 @@ import flare.metadata.raft.RemovedPeerException;
 import flare.metadata.recovery.Ownership;
 import flare.metadata.recovery.RetiredDirectories;
 import flare.model.FlareException;
-import flare.util.DaemonThreads;
+import flare.util.Poller;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -51,13 +52,14 @@ final class PeerManager implements Closeable {
     private final PeerStartup.Result startup;
     private final double reserve;
     private final Clock clock;
-    private final Thread thread = DaemonThreads.create("peer-manager", this::run);
+    private final ChangeSignal changes;
+    private final Poller poller = new Poller();
     private volatile Optional<Origin> origin;
     private volatile boolean forming;
     private volatile boolean hasSettled;
     private volatile boolean closed;
 
-    // Only the manager's thread uses the following fields.
+    // Only the poller uses the following fields.
     private final Set<Path> foreign = new HashSet<>();
     /** The last peer in each directory that has confirmed a read. */
     private final Map<Path, String> confirmed = new HashMap<>();
@@ -67,7 +69,14 @@ final class PeerManager implements Closeable {
 
     private final PeerPace pace = new PeerPace(System::nanoTime);
 
-    PeerManager(Supplier<OpenPeer> serving, PeerSlots slots, PeerStartup.Result startup, double reserve, Clock clock) {
+    PeerManager(
+            Supplier<OpenPeer> serving,
+            PeerSlots slots,
+            PeerStartup.Result startup,
+            double reserve,
+            Clock clock,
+            ChangeSignal changes) {
+        this.changes = changes;
         this.serving = serving;
         this.slots = slots;
         this.launcher = startup.launcher();
@@ -79,7 +88,7 @@ final class PeerManager implements Closeable {
     }
 
     void start() {
-        thread.start();
+        poller.repeat(Duration.ZERO, pace::nextPause, this::run);
     }
 
     Optional<Origin> origin() {
@@ -98,23 +107,35 @@ final class PeerManager implements Closeable {
 
     private void run() {
         try {
-            while (!closed) {
-                try {
-                    round();
-                    pace.succeeded();
-                } catch (ExecutionException | TimeoutException | IOException | FlareException e) {
-                    if (pace.failed()) {
-                        LOG.warn("Cannot manage the local Raft peers, retrying: {}", FlareException.rootMessage(e));
-                    }
-                    LOG.debug("Cannot manage the local Raft peers now", e);
-                } catch (RuntimeException e) {
-                    LOG.warn("Cannot manage the local Raft peers, retrying", e);
-                }
-                Thread.sleep(pace.nextPause().toMillis());
+            if (!mayRest()) {
+                round();
             }
+            pace.succeeded();
+        } catch (ExecutionException | TimeoutException | IOException | FlareException e) {
+            if (pace.failed()) {
+                LOG.warn("Cannot manage the local Raft peers, retrying: {}", FlareException.rootMessage(e));
+            }
+            LOG.debug("Cannot manage the local Raft peers now", e);
+        } catch (RuntimeException e) {
+            LOG.warn("Cannot manage the local Raft peers, retrying", e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
+    }
+
+    /** Returns true if the store is idle and nothing has changed since the votes were checked. Sends no request. */
+    private boolean mayRest() {
+        List<SlotState> states = slots.states();
+        return changes.isQuietFor(ChangeSignal.SETTLE_TIME)
+                && states.stream().allMatch(slot -> slot.failures() == 0)
+                && pace.isSettledOn(facts(states, serving.get().node().members()));
+    }
+
+    private static Set<String> facts(List<SlotState> states, GroupMembers members) {
+        Set<String> facts = new HashSet<>(members.ids());
+        members.voterIds().forEach(id -> facts.add("voter " + id));
+        states.forEach(slot -> facts.add(slot.directory() + " " + slot.phase()));
+        return facts;
     }
 
     private void round() throws ExecutionException, TimeoutException, InterruptedException, IOException {
@@ -172,10 +193,7 @@ final class PeerManager implements Closeable {
 
     /** Shortens the interval between rounds after a change, and reports each directory of another cluster once. */
     private void notice(List<SlotState> states, GroupMembers members) {
-        Set<String> now = new HashSet<>(members.ids());
-        members.voterIds().forEach(id -> now.add("voter " + id));
-        states.forEach(slot -> now.add(slot.directory() + " " + slot.phase()));
-        pace.observe(now);
+        pace.observe(facts(states, members));
         states.stream()
                 .flatMap(slot -> slot.idle().stream())
                 .filter(found -> !found.isUnused() && Ownership.of(found, origin) == Ownership.FOREIGN)
@@ -297,6 +315,6 @@ final class PeerManager implements Closeable {
     @Override
     public void close() {
         closed = true;
-        thread.interrupt();
+        poller.shutdownNow();
     }
 }

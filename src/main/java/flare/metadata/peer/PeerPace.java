@@ -55,6 +55,14 @@ final class PeerPace {
         return busyRounds > 0 ? BUSY_PERIOD : PERIOD;
     }
 
+    /** Returns true if the facts have long been the same, and the group's next check is not due yet. */
+    boolean isSettledOn(Set<String> facts) {
+        return settled.isPresent()
+                && !hasPassed(SETTLED_PERIOD, settledNanos)
+                && !awaitsJoiningPeers()
+                && facts.equals(seen);
+    }
+
     boolean awaitsJoiningPeers() {
         return !hasPassed(JOIN_GRACE, changedNanos);
     }

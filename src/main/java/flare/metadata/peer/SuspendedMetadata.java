@@ -31,7 +31,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executor;
 
 /** Stands in for stopped Raft peers. It rejects all changes, and serves reads from their files or through other processes. */
 final class SuspendedMetadata implements Metadata, AutoCloseable {
@@ -40,7 +40,7 @@ final class SuspendedMetadata implements Metadata, AutoCloseable {
     private final String peer;
     private final Optional<StoppedState> stopped;
     private final Optional<RemoteQueries> remote;
-    private final ExecutorService readers = QueryThreads.start();
+    private final Executor readers = QueryThreads.start();
 
     /** @param obstacle empty if the disks are missing or return I/O errors */
     SuspendedMetadata(
@@ -181,7 +181,6 @@ final class SuspendedMetadata implements Metadata, AutoCloseable {
 
     @Override
     public void close() {
-        readers.shutdown();
         remote.ifPresent(RemoteQueries::close);
         stopped.ifPresent(own -> own.state().close());
     }

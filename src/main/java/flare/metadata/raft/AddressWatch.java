@@ -1,6 +1,6 @@
 package flare.metadata.raft;
 
-import flare.util.DaemonThreads;
+import flare.util.Poller;
 import java.io.Closeable;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -11,7 +11,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -36,7 +35,7 @@ final class AddressWatch implements Closeable {
     private final Function<String, Set<InetAddress>> resolver;
     private final Consumer<RaftPeerId> disconnect;
     private final Map<RaftPeerId, Set<InetAddress>> known = new HashMap<>();
-    private final ScheduledExecutorService timer = DaemonThreads.scheduler("raft-addresses");
+    private final Poller timer = new Poller();
 
     /** @param resolver returns no addresses for an unknown name */
     AddressWatch(
@@ -58,10 +57,10 @@ final class AddressWatch implements Closeable {
         }
     }
 
-    /** Starts a thread only if this peer is known by a name, because the other peers then are too. */
+    /** Starts the checks only if this peer is known by a name, because the other peers then are too. */
     void start(String ownHost) {
         if (!ownHost.matches("localhost|[0-9.]+|.*:.*")) {
-            DaemonThreads.repeat(timer, Duration.ZERO, PERIOD, this::check);
+            timer.repeat(Duration.ZERO, PERIOD, this::check);
         }
     }
 

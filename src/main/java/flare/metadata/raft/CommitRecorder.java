@@ -4,6 +4,7 @@ import flare.metadata.files.CommitRecord;
 import flare.metadata.files.MetaDirectory;
 import flare.metadata.files.MetaDirectory.Identity;
 import flare.util.DaemonThreads;
+import flare.util.Poller;
 import flare.util.io.IoReason;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -15,7 +16,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -33,7 +33,7 @@ final class CommitRecorder {
     private final Path inPeer;
     private final Path inDataDir;
     private final Set<Path> reported = new HashSet<>();
-    private final ScheduledExecutorService timer = DaemonThreads.scheduler("raft-commit-record");
+    private final Poller timer = new Poller();
     private volatile Map<String, Long> indexes = Map.of();
 
     CommitRecorder(MetaDirectory directory, Identity identity, LocalDivision division, LocalGroup local) {
@@ -68,7 +68,7 @@ final class CommitRecorder {
     }
 
     void start() {
-        DaemonThreads.repeat(timer, PERIOD, PERIOD, this::write);
+        timer.repeat(PERIOD, PERIOD, this::write);
     }
 
     Optional<Long> indexOf(String peer) {

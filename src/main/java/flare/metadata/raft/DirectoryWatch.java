@@ -3,6 +3,7 @@ package flare.metadata.raft;
 import flare.metadata.files.MetaDirectory;
 import flare.metadata.files.OpenPeerFiles;
 import flare.util.DaemonThreads;
+import flare.util.Poller;
 import flare.util.io.SpaceReserve;
 import flare.util.io.WriteObstacle;
 import java.io.Closeable;
@@ -10,7 +11,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -50,7 +50,7 @@ final class DirectoryWatch implements Closeable {
     private final LocalDivision division;
     private final MetadataStateMachine stateMachine;
     private final PeerFailure failure;
-    private final ScheduledExecutorService timer = DaemonThreads.scheduler("raft-directory");
+    private final Poller timer = new Poller();
     private final AtomicReference<@Nullable Loss> loss = new AtomicReference<>();
 
     // Only the timer's thread uses the following fields.
@@ -74,7 +74,7 @@ final class DirectoryWatch implements Closeable {
 
     /** Starts the periodic checks. The log is measured on the same thread, because that also waits for this disk. */
     void start(LogSpaceWatch logSpace) {
-        DaemonThreads.repeat(timer, PERIOD, PERIOD, () -> check(logSpace));
+        timer.repeat(PERIOD, PERIOD, () -> check(logSpace));
     }
 
     /** Returns a description of the lost files and the remedy, or empty if all files are in place. */

@@ -1,10 +1,9 @@
 package flare.metadata.raft;
 
 import flare.model.FlareException;
-import flare.util.DaemonThreads;
+import flare.util.Poller;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.concurrent.ScheduledExecutorService;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.protocol.RaftPeer;
 import org.slf4j.Logger;
@@ -24,7 +23,7 @@ final class RollbackWatch {
     private final CommitRecorder commits;
     private final LocalDivision division;
     private final PeerFailure failure;
-    private final ScheduledExecutorService timer = DaemonThreads.scheduler("raft-rollback-watch");
+    private final Poller timer = new Poller();
     private volatile boolean isOlderCopy;
 
     RollbackWatch(RollbackCheck check, CommitRecorder commits, LocalDivision division, PeerFailure failure) {
@@ -35,7 +34,7 @@ final class RollbackWatch {
     }
 
     void start() {
-        DaemonThreads.repeat(timer, PERIOD, PERIOD, this::recheckAll);
+        timer.repeat(PERIOD, PERIOD, this::recheckAll);
     }
 
     /** Returns false if this peer or the candidate is known to be an older copy. May send a request to the candidate. */

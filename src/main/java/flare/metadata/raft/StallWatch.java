@@ -1,12 +1,10 @@
 package flare.metadata.raft;
 
 import flare.model.text.Durations;
-import flare.util.DaemonThreads;
+import flare.util.Poller;
 import java.io.Closeable;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -36,7 +34,7 @@ public final class StallWatch implements Closeable {
     private final LongSupplier applyWork;
     private final Runnable stepDown;
     private final Consumer<Throwable> onHang;
-    private final ScheduledExecutorService timer = DaemonThreads.scheduler("raft-stall");
+    private final Poller timer = new Poller();
     private Progress last = new Progress(false, -1, -1, -1, -1);
     private Duration logStall = Duration.ZERO;
     private Duration applyStall = Duration.ZERO;
@@ -62,7 +60,7 @@ public final class StallWatch implements Closeable {
 
     /** @param timeoutFactor the factor by which all limits are extended */
     void start(int timeoutFactor) {
-        var _ = timer.scheduleWithFixedDelay(this::check, 0, timeoutFactor * PERIOD.toMillis(), TimeUnit.MILLISECONDS);
+        timer.repeat(Duration.ZERO, PERIOD.multipliedBy(timeoutFactor), this::check);
     }
 
     boolean isStalled() {

@@ -85,7 +85,6 @@ public final class RatisProperties {
         Log.setSegmentSizeMax(properties, size(segment));
         Log.setPreallocatedSize(properties, size(segment));
         Log.setSegmentCacheSizeMax(properties, size(segment));
-        Log.setWriteBufferSize(properties, size(appendBytes(settings) + ENTRY_BYTES));
         Log.setQueueByteLimit(properties, size(2 * appendBytes(settings)));
         return properties;
     }
@@ -131,7 +130,7 @@ public final class RatisProperties {
         // An entry must fit in an append request, and an append request must fit in the write buffer.
         long append = appendBytes(settings);
         Log.Appender.setBufferByteLimit(properties, size(append));
-        Log.setWriteBufferSize(properties, size(2 * append));
+        Log.setWriteBufferSize(properties, size(append + ENTRY_BYTES));
         // Purge up to the local snapshot. A follower that needs the purged entries receives the snapshot instead.
         Log.setPurgeUptoSnapshotIndex(properties, true);
         Log.setPurgeGap(properties, 1);

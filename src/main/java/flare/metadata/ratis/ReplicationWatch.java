@@ -1,6 +1,6 @@
 package flare.metadata.ratis;
 
-import flare.util.DaemonThreads;
+import flare.util.Poller;
 import java.io.Closeable;
 import java.time.Duration;
 import java.util.HashMap;
@@ -8,7 +8,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -35,7 +34,7 @@ public final class ReplicationWatch implements Closeable {
     private final Supplier<Optional<Replication>> replication;
     private final Duration stallLimit;
     private final Runnable stepDown;
-    private final ScheduledExecutorService timer = DaemonThreads.scheduler("raft-replication");
+    private final Poller timer = new Poller();
     private final Map<String, CatchUpTimer> catchUps = new HashMap<>();
     private Duration unreplicated = Duration.ZERO;
     private long term;
@@ -48,7 +47,7 @@ public final class ReplicationWatch implements Closeable {
     }
 
     public void start() {
-        DaemonThreads.repeat(timer, PERIOD, PERIOD, this::check);
+        timer.repeat(PERIOD, PERIOD, this::check);
     }
 
     void check() {

@@ -5,19 +5,18 @@ import flare.data.DataNode;
 import flare.data.DataNodeException;
 import flare.data.store.FileChunkStore;
 import flare.model.DiskClass;
-import flare.util.DaemonThreads;
+import flare.util.Poller;
 import flare.util.io.IoReason;
 import flare.util.io.SpaceReserve;
 import flare.util.io.WriteObstacle;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -28,7 +27,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Checks one listed directory, and decides when it is in service. All I/O runs on the monitor's own thread, because it may
+ * Checks one listed directory, and decides when it is in service. All I/O runs on the monitor's own poller, because it may
  * hang. A failed store serves reads for as long as it can, because it may hold the last copy. It is closed before it
  * is written again, and reopening it recovers it as a restart does (invariant I8).
  */
@@ -59,7 +58,7 @@ final class DiskMonitor {
     private final Path path;
     private final Context context;
     private final DiskRegistry registry;
-    private final ScheduledExecutorService thread;
+    private final Poller poller = new Poller();
     private final AtomicBoolean checkRequested = new AtomicBoolean();
     private final ReopenBackoff backoff;
     private final StoreOpener opener;
@@ -74,7 +73,7 @@ final class DiskMonitor {
     private volatile boolean stopping;
     private long generation;
 
-    // Only the monitor's thread accesses the following fields.
+    // Only the poller accesses the following fields.
     private @Nullable DiskContent lastContent;
     private @Nullable DiskRecord written;
     private boolean recordErrorLogged;
@@ -87,7 +86,6 @@ final class DiskMonitor {
         this.context = context;
         this.registry = context.registry();
         this.opener = new StoreOpener(path, registry, context.settings());
-        this.thread = DaemonThreads.scheduler("disk-monitor-" + (index + 1));
         this.backoff = new ReopenBackoff(context.settings().diskCheckInterval(), System::nanoTime);
         this.state = new DiskState(
                 path, Optional.empty(), Optional.empty(), Instant.now(), NOT_RESPONDING, Optional.empty());
@@ -129,31 +127,27 @@ final class DiskMonitor {
     }
 
     CompletableFuture<DiskContent> examineOnly() {
-        return CompletableFuture.supplyAsync(this::examine, thread);
+        return CompletableFuture.supplyAsync(this::examine, poller);
     }
 
     /** Checks the disk if it is open, and otherwise tries to put it into service. */
     CompletableFuture<Void> stepNow() {
-        return CompletableFuture.runAsync(this::step, thread);
+        return CompletableFuture.runAsync(this::step, poller);
     }
 
     void schedule() {
         scheduled = true;
-        long nanos = context.settings().diskCheckInterval().toNanos();
-        var _ = thread.scheduleWithFixedDelay(
-                () -> {
-                    if (open != null || ++steps % 2 == 0) {
-                        step();
-                    }
-                },
-                nanos,
-                nanos,
-                TimeUnit.NANOSECONDS);
+        Duration interval = context.settings().diskCheckInterval();
+        poller.repeat(interval, interval, () -> {
+            if (open != null || ++steps % 2 == 0) {
+                step();
+            }
+        });
     }
 
     synchronized void requestCheck() {
         if (!stopping && checkRequested.compareAndSet(false, true)) {
-            thread.execute(() -> {
+            poller.execute(() -> {
                 checkRequested.set(false);
                 if (open != null) {
                     step();
@@ -415,8 +409,8 @@ final class DiskMonitor {
                     }
                     opener.finishClosing();
                 },
-                thread);
-        thread.shutdown();
+                poller);
+        poller.shutdown();
         return stopped;
     }
 }

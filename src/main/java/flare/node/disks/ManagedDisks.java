@@ -5,6 +5,7 @@ import flare.data.disk.Disk;
 import flare.model.NodeInfo;
 import flare.model.NodeState;
 import flare.util.DaemonThreads;
+import flare.util.Poller;
 import flare.util.io.DiskSet;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -15,7 +16,6 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
@@ -33,8 +33,8 @@ public final class ManagedDisks implements DiskSet, AutoCloseable {
     private final List<DiskMonitor> monitors;
     private final DataDirRecords dataDir;
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
-    private final ScheduledExecutorService watchdog = DaemonThreads.scheduler("disk-watchdog");
-    private final ScheduledExecutorService dataDirThread = DaemonThreads.scheduler("disk-record");
+    private final Poller watchdog = new Poller();
+    private final Poller dataDirThread = new Poller();
     private volatile Map<UUID, Path> unlisted = Map.of();
     private volatile boolean formatting;
     private volatile boolean started;
@@ -70,12 +70,9 @@ public final class ManagedDisks implements DiskSet, AutoCloseable {
         awaitRecordStored();
         monitors.forEach(DiskMonitor::schedule);
         Duration tick = settings.data().diskCheckTimeout().dividedBy(HangDetector.TICKS_PER_TIMEOUT);
-        DaemonThreads.repeat(watchdog, Duration.ZERO, tick, this::watch);
-        DaemonThreads.repeat(
-                dataDirThread,
-                Duration.ZERO,
-                settings.data().diskCheckInterval(),
-                () -> dataDir.write(registry.record()));
+        watchdog.repeat(Duration.ZERO, tick, this::watch);
+        dataDirThread.repeat(
+                Duration.ZERO, settings.data().diskCheckInterval(), () -> dataDir.write(registry.record()));
         return this;
     }
 

@@ -3,6 +3,7 @@ package flare.node.disks;
 import flare.config.DataSettings;
 import flare.data.disk.Disk;
 import flare.util.DaemonThreads;
+import flare.util.Poller;
 import flare.util.io.DiskSet;
 import flare.util.io.IoReason;
 import flare.util.io.MetadataDirsRecord;
@@ -11,12 +12,11 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -36,8 +36,8 @@ public final class MetadataDisks implements DiskSet, AutoCloseable {
     private final Map<Path, String> problems = new ConcurrentSkipListMap<>();
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
 
-    /** One thread per directory, because its disk may hang. */
-    private final ScheduledExecutorService threads;
+    /** One poller per directory, because its disk may hang. */
+    private final List<Poller> pollers = new ArrayList<>();
 
     /** Starts to check the directories. It never creates one, because its file system may not be mounted. */
     public MetadataDisks(DiskSet data, List<Path> metadataDirs, DataSettings settings) {
@@ -47,7 +47,6 @@ public final class MetadataDisks implements DiskSet, AutoCloseable {
     MetadataDisks(DiskSet data, List<Path> metadataDirs, DataSettings settings, Mount.Finder mounts) {
         this.mounts = mounts;
         this.data = data;
-        this.threads = Executors.newScheduledThreadPool(metadataDirs.size(), DaemonThreads.named("metadata-dir"));
         this.directories = Stream.concat(data.directories().stream(), metadataDirs.stream())
                 .toList();
         DaemonThreads.start("metadata-dir", this::warnOfUnlisted);
@@ -58,7 +57,9 @@ public final class MetadataDisks implements DiskSet, AutoCloseable {
                 check(directory, reserve);
                 checked.set(true);
             };
-            DaemonThreads.repeat(threads, Duration.ZERO, settings.diskCheckInterval(), check);
+            Poller poller = new Poller();
+            pollers.add(poller);
+            poller.repeat(Duration.ZERO, settings.diskCheckInterval(), check);
             DiskStartup.await(checked::get, settings.diskCheckTimeout());
         }
     }
@@ -203,6 +204,7 @@ public final class MetadataDisks implements DiskSet, AutoCloseable {
 
     @Override
     public void close() {
-        DaemonThreads.stop(threads, "A check of flare.metadata-dirs");
+        pollers.forEach(Poller::shutdown);
+        pollers.forEach(poller -> DaemonThreads.stop(poller, "A check of flare.metadata-dirs"));
     }
 }

@@ -1,14 +1,12 @@
 package flare.node.process;
 
 import flare.StartFailedException;
+import flare.util.Poller;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
-import org.apache.pekko.actor.Cancellable;
-import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -56,13 +54,12 @@ public final class ShutdownStack implements AutoCloseable {
         throw new StartFailedException("Stopped during startup");
     }
 
-    /** Repeats a task on the blocking dispatcher until shutdown, with {@code pause} between the runs. */
-    public Cancellable repeat(String name, ActorSystem<?> system, Duration firstDelay, Duration pause, Runnable task) {
-        Cancellable runs = system.scheduler()
-                .scheduleWithFixedDelay(
-                        firstDelay, pause, task, system.dispatchers().lookup(DispatcherSelector.blocking()));
-        add(name, runs::cancel);
-        return runs;
+    /** Repeats a task, which may block, until this stack or the returned poller is shut down. */
+    public Poller repeat(String name, Duration firstDelay, Duration period, Runnable task) {
+        Poller poller = new Poller();
+        add(name, poller::shutdown);
+        poller.repeat(firstDelay, period, task);
+        return poller;
     }
 
     /**

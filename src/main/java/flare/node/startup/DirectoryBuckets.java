@@ -9,7 +9,7 @@ import flare.node.process.Await;
 import flare.node.process.ShutdownStack;
 import flare.object.BucketService;
 import flare.s3.LocalClient;
-import flare.util.DaemonThreads;
+import flare.util.Poller;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -21,7 +21,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -63,14 +62,14 @@ public final class DirectoryBuckets {
         this.s3 = s3;
     }
 
-    /** Waits for the first pass. The work has its own thread, because a disk may hang. */
+    /** Waits for the first pass. The work has its own poller, because a disk may hang. */
     public static void start(Settings settings, BucketService buckets, LocalClient s3, ShutdownStack shutdown) {
         if (MinioBehavior.of(settings.s3()).has(MinioBehavior.Rule.DIRECTORY_BUCKETS)) {
             DirectoryBuckets directories = new DirectoryBuckets(settings, buckets, s3);
-            ScheduledExecutorService thread = DaemonThreads.scheduler("directory-buckets");
-            shutdown.add("directory buckets", thread::shutdownNow);
-            CompletableFuture<Void> first = CompletableFuture.runAsync(directories::poll, thread);
-            DaemonThreads.repeat(thread, POLL_INTERVAL, POLL_INTERVAL, directories::poll);
+            Poller poller = new Poller();
+            shutdown.add("directory buckets", poller::shutdownNow);
+            CompletableFuture<Void> first = CompletableFuture.runAsync(directories::poll, poller);
+            poller.repeat(POLL_INTERVAL, POLL_INTERVAL, directories::poll);
             Await.done("Creating buckets for directories", first, TIMEOUT);
         }
     }

@@ -22,7 +22,6 @@ import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -79,7 +78,7 @@ public final class DiskCopies {
     private final DiskSet disks;
     private final String name;
     private final Duration limit;
-    private final ExecutorService threads = Executors.newCachedThreadPool(DaemonThreads.named("flare-disk-copies"));
+    private final ExecutorService threads = DaemonThreads.onDemand(DaemonThreads.named("flare-disk-copies"));
     private final Map<Disk, Future<?>> overdue = new HashMap<>();
     private final Map<Path, Future<?>> others = new HashMap<>();
     private final Map<Disk, String> reported = new HashMap<>();

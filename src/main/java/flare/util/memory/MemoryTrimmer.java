@@ -1,8 +1,7 @@
 package flare.util.memory;
 
-import flare.util.DaemonThreads;
+import flare.util.Poller;
 import java.time.Duration;
-import java.util.concurrent.ScheduledExecutorService;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -37,7 +36,7 @@ public final class MemoryTrimmer implements AutoCloseable {
     }
 
     private final Target target;
-    private final ScheduledExecutorService timer = DaemonThreads.scheduler("flare-memory-trimmer");
+    private final Poller timer = new Poller();
 
     private Duration lastCpuTime;
     /** The CPU time of the busy periods since the last trim. The startup counts as enough work. */
@@ -53,7 +52,7 @@ public final class MemoryTrimmer implements AutoCloseable {
     /** Starts trimming the memory of this JVM. */
     public static MemoryTrimmer start() {
         MemoryTrimmer trimmer = new MemoryTrimmer(new JvmMemory());
-        DaemonThreads.repeat(trimmer.timer, PERIOD, PERIOD, trimmer::check);
+        trimmer.timer.repeat(PERIOD, PERIOD, trimmer::check);
         return trimmer;
     }
 

@@ -30,6 +30,20 @@ class PeerPaceTest {
     }
 
     @Test
+    void restsOnlyBetweenTheChecksOfAGroupThatHasLongBeenUnchanged() {
+        Set<String> facts = Set.of("voter a");
+        pace.observe(facts);
+        pace.settle(GROUP);
+        assertThat(pace.isSettledOn(facts)).as("soon after a change").isFalse();
+
+        nanos += Duration.ofSeconds(30).toNanos();
+        assertThat(pace.isSettledOn(facts)).as("when a check is due").isFalse();
+        pace.settle(GROUP);
+        assertThat(pace.isSettledOn(facts)).isTrue();
+        assertThat(pace.isSettledOn(Set.of("voter b"))).isFalse();
+    }
+
+    @Test
     void checksASettledGroupAgainAfterAChangeOrTenSeconds() {
         assertThat(pace.beginCheck(GROUP)).isTrue();
         pace.settle(GROUP);

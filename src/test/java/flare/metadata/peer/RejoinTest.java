@@ -233,7 +233,9 @@ class RejoinTest {
             CompletableFuture<Boolean> paused = new CompletableFuture<>();
             CompletableFuture<Boolean> resumed = new CompletableFuture<>();
             c.disks.beforeListing = () -> {
-                if (Thread.currentThread().getName().contains("peer-manager")) {
+                if (StackWalker.getInstance()
+                        .walk(frames ->
+                                frames.anyMatch(frame -> frame.getClassName().endsWith("PeerManager")))) {
                     paused.complete(true);
                     resumed.join();
                 }

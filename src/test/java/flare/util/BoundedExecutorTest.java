@@ -1,4 +1,4 @@
-package flare.data.disk;
+package flare.util;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -10,10 +10,10 @@ import java.util.Queue;
 import java.util.concurrent.RejectedExecutionException;
 import org.junit.jupiter.api.Test;
 
-class SerialExecutorTest {
+class BoundedExecutorTest {
 
     private final Queue<Runnable> borrowings = new ArrayDeque<>();
-    private final SerialExecutor lane = new SerialExecutor(borrowings::add);
+    private final BoundedExecutor lane = new BoundedExecutor(1, borrowings::add);
     private final List<String> done = new ArrayList<>();
 
     @Test
@@ -30,15 +30,48 @@ class SerialExecutorTest {
     }
 
     @Test
+    void borrowsNoMoreThreadsThanItsLimit() {
+        BoundedExecutor pair = new BoundedExecutor(2, borrowings::add);
+        pair.execute(() -> done.add("a"));
+        assertThat(pair.isFull()).isFalse();
+        pair.execute(() -> done.add("b"));
+        pair.execute(() -> done.add("c"));
+        assertThat(pair.isFull()).isTrue();
+        assertThat(borrowings).hasSize(2);
+
+        pair.shutdown();
+        assertThatThrownBy(() -> pair.execute(() -> {})).isInstanceOf(RejectedExecutionException.class);
+        borrowings.remove().run();
+        assertThat(done).containsExactly("a", "b", "c");
+        assertThat(pair.isTerminated()).isFalse();
+        borrowings.remove().run();
+        assertThat(pair.isTerminated()).isTrue();
+    }
+
+    @Test
+    void interruptsItsOwnTaskButNotTheNextUserOfTheThread() {
+        lane.execute(() -> {
+            assertThat(lane.shutdownNow()).hasSize(1);
+            done.add("interrupted: " + Thread.currentThread().isInterrupted());
+        });
+        lane.execute(() -> done.add("dropped"));
+
+        borrowings.remove().run();
+
+        assertThat(Thread.interrupted()).isFalse();
+        assertThat(done).containsExactly("interrupted: true");
+    }
+
+    @Test
     void yieldsItsThreadPeriodically() {
-        for (int i = 0; i <= SerialExecutor.TASKS_PER_BATCH; i++) {
+        for (int i = 0; i <= BoundedExecutor.TASKS_PER_BATCH; i++) {
             lane.execute(() -> done.add("one"));
         }
 
         borrowings.remove().run();
-        assertThat(done).hasSize(SerialExecutor.TASKS_PER_BATCH);
+        assertThat(done).hasSize(BoundedExecutor.TASKS_PER_BATCH);
         borrowings.remove().run();
-        assertThat(done).hasSize(SerialExecutor.TASKS_PER_BATCH + 1);
+        assertThat(done).hasSize(BoundedExecutor.TASKS_PER_BATCH + 1);
     }
 
     @Test
@@ -71,7 +104,7 @@ class SerialExecutorTest {
 
     @Test
     void rejectsEveryTaskOnceThePoolIsShutDown() {
-        SerialExecutor closed = new SerialExecutor(work -> {
+        BoundedExecutor closed = new BoundedExecutor(1, work -> {
             throw new RejectedExecutionException();
         });
         for (int i = 0; i < 2; i++) {

@@ -1,5 +1,6 @@
-package flare.telemetry;
+package flare.util;
 
+import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,7 +23,16 @@ public final class Unlogged implements AutoCloseable {
         return unlogged;
     }
 
-    static boolean isThisThread() {
+    /** Returns an executor whose tasks log as the current thread does, although they run on shared threads. */
+    static Executor propagateTo(Executor threads) {
+        Unlogged current = CURRENT.get();
+        return task -> threads.execute(() -> {
+            CURRENT.set(current);
+            task.run();
+        });
+    }
+
+    public static boolean isThisThread() {
         Unlogged current = CURRENT.get();
         return current != null && current.open;
     }
