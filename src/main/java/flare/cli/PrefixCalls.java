@@ -14,6 +14,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Changes and prints the declared prefixes of a bucket. */
@@ -27,46 +28,55 @@ record PrefixCalls(AdminConnection server, String bucket) {
 
     /** Replaces the list of prefixes. Those that stay keep their quotas. */
     void set(String list, boolean weaken) {
-        Map<String, PrefixRequest.Prefix> stored = read();
         List<String> patterns = PrefixRule.parsePatterns(list);
+        update(stored -> select(stored, patterns, weaken));
+    }
+
+    private List<PrefixRequest.Prefix> select(
+            Map<String, PrefixRequest.Prefix> stored, List<String> patterns, boolean weaken) {
         stored.forEach((pattern, prefix) -> {
             if (!weaken && !patterns.contains(pattern) && (prefix.maxBytes() != null || prefix.maxObjects() != null)) {
                 throw new CommandFailedException("Prefix " + pattern + " of bucket " + bucket
                         + " has a quota. Include it in the list, or add --weaken to remove it.");
             }
         });
-        write(patterns.stream()
+        return patterns.stream()
                 .map(pattern -> stored.getOrDefault(pattern, new PrefixRequest.Prefix(pattern, null, null)))
-                .toList());
+                .toList();
     }
 
     /** Declares the prefix if necessary. Each limit is a number, "none", or null to keep it. */
     void setQuota(String pattern, @Nullable Object maxBytes, @Nullable Object maxObjects) {
-        Map<String, PrefixRequest.Prefix> stored = read();
-        PrefixRequest.Prefix old = stored.getOrDefault(pattern, new PrefixRequest.Prefix(pattern, null, null));
-        stored.put(
-                pattern,
-                new PrefixRequest.Prefix(
-                        pattern, limit(maxBytes, old.maxBytes()), limit(maxObjects, old.maxObjects())));
-        write(List.copyOf(stored.values()));
+        update(stored -> {
+            PrefixRequest.Prefix old = stored.getOrDefault(pattern, new PrefixRequest.Prefix(pattern, null, null));
+            stored.put(
+                    pattern,
+                    new PrefixRequest.Prefix(
+                            pattern, limit(maxBytes, old.maxBytes()), limit(maxObjects, old.maxObjects())));
+            return List.copyOf(stored.values());
+        });
     }
 
     private static @Nullable Long limit(@Nullable Object given, @Nullable Long stored) {
         return given == null ? stored : given.equals("none") ? null : Long.valueOf(given.toString());
     }
 
-    private Map<String, PrefixRequest.Prefix> read() {
+    private void update(Function<Map<String, PrefixRequest.Prefix>, List<PrefixRequest.Prefix>> change) {
+        server.update(
+                path().with("limit", 0).text(),
+                path().text(),
+                PrefixSpace.All.class,
+                current ->
+                        AdminConnection.Body.json(new PrefixRequest(new ArrayList<>(change.apply(byPattern(current))))),
+                this::print);
+    }
+
+    private static Map<String, PrefixRequest.Prefix> byPattern(PrefixSpace.All all) {
         Map<String, PrefixRequest.Prefix> stored = new LinkedHashMap<>();
-        server.fetch(path().with("limit", 0).text(), PrefixSpace.All.class)
-                .prefixes()
+        all.prefixes()
                 .forEach(each -> stored.put(
                         each.prefix(), new PrefixRequest.Prefix(each.prefix(), each.maxBytes(), each.maxObjects())));
         return stored;
-    }
-
-    private void write(List<PrefixRequest.Prefix> prefixes) {
-        AdminConnection.Body body = AdminConnection.Body.json(new PrefixRequest(new ArrayList<>(prefixes)));
-        server.request("PUT", path().text(), body, PrefixSpace.All.class, this::print);
     }
 
     private AdminPath path() {

@@ -9,6 +9,11 @@ import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
@@ -66,6 +71,23 @@ class PrefixUsageTest {
         assertThat(run("bucket set data prefixes none --weaken")).contains("no declared prefixes");
         assertThat(put("/data/teams/red/large", 1000).statusCode()).isEqualTo(200);
         assertThat(server.admin("/metrics").body()).doesNotContain("teams/red/");
+    }
+
+    @Test
+    void keepsAllQuotasThatAreSetAtTheSameTime() throws Exception {
+        put("/shared", 0);
+        List<String> prefixes =
+                IntStream.range(0, 8).mapToObj(i -> "team" + i + "/").toList();
+        try (ExecutorService threads = Executors.newCachedThreadPool()) {
+            List<Callable<String>> commands = prefixes.stream()
+                    .<Callable<String>>map(
+                            prefix -> () -> run("bucket quota shared --max-objects 5 --prefix " + prefix))
+                    .toList();
+            for (Future<String> command : threads.invokeAll(commands)) {
+                command.get();
+            }
+        }
+        assertThat(run("bucket show shared prefixes")).contains(prefixes);
     }
 
     @Test

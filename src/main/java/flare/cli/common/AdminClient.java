@@ -17,6 +17,7 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.net.http.HttpTimeoutException;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -29,6 +30,7 @@ final class AdminClient {
     private static final Duration IDLE_TIMEOUT = Duration.ofMinutes(2);
 
     private static final int MAX_ERROR_BYTES = 64 * 1024;
+    private static final int MAX_UPDATE_ATTEMPTS = 50;
 
     private final String admin;
     private final Supplier<Optional<String>> token;
@@ -52,11 +54,35 @@ final class AdminClient {
 
     /** Returns the body of a successful response. */
     InputStream open(String path, HttpRequest.Builder request) throws IOException {
-        if (reusedClient == null) {
-            reusedClient = client();
+        return bodyOf(exchangeWithToken(path, request));
+    }
+
+    /**
+     * Reads a setting and writes it back with a change. Starts over if someone else has changed the setting in between.
+     *
+     * @param change returns the request that writes the setting, given the response to the read
+     * @return the body of the response to the write
+     */
+    InputStream update(
+            String readPath, HttpRequest.Builder read, String writePath, Function<byte[], HttpRequest.Builder> change)
+            throws IOException {
+        for (int attempt = 1; ; attempt++) {
+            HttpResponse<InputStream> current = exchangeWithToken(readPath, read);
+            HttpRequest.Builder write;
+            try (InputStream body = bodyOf(current)) {
+                write = change.apply(body.readAllBytes());
+            }
+            current.headers().firstValue("ETag").ifPresent(etag -> write.header("If-Match", etag));
+            HttpResponse<InputStream> written = exchangeWithToken(writePath, write);
+            if (written.statusCode() != 412 || attempt == MAX_UPDATE_ATTEMPTS) {
+                return bodyOf(written);
+            }
+            written.body().close();
         }
-        HttpClient client = reusedClient;
-        HttpResponse<InputStream> response = exchange(client, path, request);
+    }
+
+    private HttpResponse<InputStream> exchangeWithToken(String path, HttpRequest.Builder request) throws IOException {
+        HttpResponse<InputStream> response = exchange(path, request);
         Optional<TokenLocation> location = response.headers()
                 .firstValue(TokenLocation.HEADER)
                 .filter(header -> readsLocalToken)
@@ -69,9 +95,13 @@ final class AdminClient {
                         + location.get().file()
                         + ". Run the command as the server's user or with sudo, or set FLARE_ADMIN_TOKEN.");
             }
-            response = exchange(client, path, request);
+            return exchange(path, request);
         }
-        InputStream body = new ResponseStream(response.body(), client, admin, IDLE_TIMEOUT);
+        return response;
+    }
+
+    private InputStream bodyOf(HttpResponse<InputStream> response) throws IOException {
+        InputStream body = new ResponseStream(response.body(), client(), admin, IDLE_TIMEOUT);
         if (response.statusCode() != 200) {
             try (body) {
                 throw new CommandFailedException(
@@ -84,16 +114,19 @@ final class AdminClient {
     }
 
     private HttpClient client() {
-        return RenewingHttpClient.builderFor(admin)
-                .connectTimeout(CONNECT_TIMEOUT)
-                .build();
+        if (reusedClient == null) {
+            reusedClient = RenewingHttpClient.builderFor(admin)
+                    .connectTimeout(CONNECT_TIMEOUT)
+                    .build();
+        }
+        return reusedClient;
     }
 
-    private HttpResponse<InputStream> exchange(HttpClient client, String path, HttpRequest.Builder request) {
+    private HttpResponse<InputStream> exchange(String path, HttpRequest.Builder request) {
         located.or(token).ifPresent(found -> authorize(request, found));
         HttpRequest built = request.uri(target(path)).build();
         try {
-            return client.send(built, BodyHandlers.ofInputStream());
+            return client().send(built, BodyHandlers.ofInputStream());
         } catch (HttpConnectTimeoutException e) {
             throw unreachable(e);
         } catch (HttpTimeoutException e) {

@@ -147,6 +147,18 @@ public final class AdminConnection {
         return show(send(path, withBody(method, body).timeout(REQUEST_TIMEOUT)), type, printer);
     }
 
+    /** Reads a setting, puts it back with a change, and prints the response. Concurrent changes by others are kept. */
+    public <T> T update(
+            String readPath, String writePath, Class<T> type, Function<T, Body> change, Printer<T> printer) {
+        byte[] response = receive(() -> client().update(
+                        readPath,
+                        HttpRequest.newBuilder().GET().timeout(REQUEST_TIMEOUT),
+                        writePath,
+                        current -> withBody("PUT", change.apply(read(current, type)))
+                                .timeout(REQUEST_TIMEOUT)));
+        return show(response, type, printer);
+    }
+
     private static HttpRequest.Builder withBody(String method, Body body) {
         HttpRequest.Builder request = HttpRequest.newBuilder().method(method, BodyPublishers.ofByteArray(body.bytes));
         return body.bytes.length > 0 ? request.header("Content-Type", "application/json") : request;
@@ -237,7 +249,15 @@ public final class AdminConnection {
     }
 
     private byte[] receive(String path, HttpRequest.Builder request) {
-        try (InputStream body = client().open(path, request)) {
+        return receive(() -> client().open(path, request));
+    }
+
+    private interface Exchange {
+        InputStream open() throws IOException;
+    }
+
+    private byte[] receive(Exchange exchange) {
+        try (InputStream body = exchange.open()) {
             return body.readAllBytes();
         } catch (IOException e) {
             throw new CommandFailedException(
