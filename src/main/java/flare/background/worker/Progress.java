@@ -26,7 +26,6 @@ public record Progress(
     public enum State {
         BUSY,
         IDLE,
-        DONE,
         /** The last step failed and will be retried. */
         FAILING,
         /** The worker is not running, because this process is not the Raft leader. */

@@ -60,9 +60,6 @@ public interface Worker {
                 return new Idle(pause, due.compareTo(ChangeSignal.MAX_SLEEP) < 0 ? due : ChangeSignal.MAX_SLEEP);
             }
         }
-
-        /** There is no more work in this term. */
-        record Done() implements Step {}
     }
 
     /**

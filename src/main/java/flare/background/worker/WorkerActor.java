@@ -239,7 +239,6 @@ public final class WorkerActor extends AbstractBehavior<WorkerActor.Command> {
                 publish(State.IDLE, result.stats, result.stats.note());
                 pauseUnlessRequested(asleep ? idle.maxSleep() : idle.pause());
             }
-            case Step.Done _ -> publish(State.DONE, result.stats, result.stats.note());
         }
         return this;
     }

@@ -308,7 +308,7 @@ public final class World {
     public static void untilIdle(Worker worker) {
         for (int i = 0; i < 10_000; i++) {
             Worker.Step step = worker.step();
-            if (step instanceof Worker.Step.Idle || step instanceof Worker.Step.Done) {
+            if (step instanceof Worker.Step.Idle) {
                 return;
             }
         }

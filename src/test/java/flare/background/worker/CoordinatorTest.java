@@ -24,6 +24,8 @@ import org.junit.jupiter.api.Test;
 
 class CoordinatorTest {
 
+    private static final Step LONG_PAUSE = new Step.Idle(Duration.ofHours(1));
+
     private static final WorkerActor.Pace PACE = new WorkerActor.Pace(1_000_000, Duration.ofMillis(5));
 
     private final ActorTestKit kit = ActorTestKit.create();
@@ -70,7 +72,7 @@ class CoordinatorTest {
             kit.createTestProbe().expectNoMessage(Duration.ofMillis(50));
             assertThat(made).extracting(worker -> worker.steps.get()).containsExactly(1L, 0L, 0L);
         } finally {
-            firstStep.complete(new Step.Done());
+            firstStep.complete(LONG_PAUSE);
         }
 
         Awaitility.await().until(() -> made.get(2).steps.get() == 1);
@@ -82,7 +84,7 @@ class CoordinatorTest {
     void noticesANewTermWhenTheSignalIsRaised() {
         signalNanos.set(Duration.ofHours(1).toNanos());
         leading = OptionalLong.of(4);
-        coordinate(Step.Done::new);
+        coordinate(() -> LONG_PAUSE);
         Awaitility.await().until(() -> made.size() == 1);
 
         leading = OptionalLong.of(5);
@@ -132,22 +134,11 @@ class CoordinatorTest {
         long begun = System.nanoTime();
         coordinate(() -> {
             at.add(System.nanoTime());
-            return at.size() < 3 ? new Step.Busy(100_000) : new Step.Done();
+            return at.size() < 3 ? new Step.Busy(100_000) : LONG_PAUSE;
         });
         Awaitility.await().until(() -> at.size() == 3);
         assertThat(at.get(1) - begun).isGreaterThan(Duration.ofMillis(90).toNanos());
         assertThat(at.get(2) - begun).isGreaterThan(Duration.ofMillis(190).toNanos());
-    }
-
-    @Test
-    void aWorkerThatIsDoneIsNotSteppedAgain() {
-        leading = OptionalLong.of(1);
-        coordinate(Step.Done::new);
-        Awaitility.await()
-                .until(() ->
-                        !board.reports().isEmpty() && board.reports().get(0).state() == Progress.State.DONE);
-        kit.createTestProbe().expectNoMessage(Duration.ofMillis(30));
-        assertThat(made.get(0).steps).hasValue(1);
     }
 
     @Test
