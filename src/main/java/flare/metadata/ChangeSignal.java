@@ -9,8 +9,8 @@ import java.util.function.LongSupplier;
 
 /**
  * Lets background tasks stop polling while nothing happens. The signal is raised when this process applies a log entry
- * other than a plain session renewal, when it gains or loses the leadership, and when a data node restarts or changes
- * its health. A task that sleeps still polls occasionally, so a missing signal only delays its work
+ * other than a plain session renewal, when it gains or loses the leadership, when a local peer fails, and when a data node
+ * restarts or changes its health. A task that sleeps still polls occasionally, so a missing signal only delays its work
  * (docs/development/decisions/0061-startup-and-footprint.md). This class is thread-safe.
  */
 public final class ChangeSignal {

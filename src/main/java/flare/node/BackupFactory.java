@@ -53,9 +53,9 @@ record BackupFactory(Settings settings, Optional<DiskSet> disks, OpenedMetadata 
                 InstantSource.system());
         // Use a separate poller, because a disk or a network file system may hang.
         Poller poller = new Poller();
-        Duration period = Duration.ofMillis(Math.max(
-                1000,
-                Math.min(CHECK_INTERVAL.toMillis(), settings.backup().interval().toMillis())));
+        // A backup is late by up to one period.
+        Duration period = Duration.ofMillis(
+                Math.clamp(settings.backup().interval().toMillis() / 10, 1000, CHECK_INTERVAL.toMillis()));
         poller.execute(schedule::refresh);
         if (isOn) {
             poller.repeat(period, period, schedule::runIfDue);

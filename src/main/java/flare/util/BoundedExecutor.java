@@ -55,8 +55,15 @@ public class BoundedExecutor extends AbstractExecutorService {
             throw new RejectedExecutionException("The executor has been shut down");
         }
         if (borrowed < limit) {
-            threads.execute(this::runAll);
-            borrowed++;
+            try {
+                threads.execute(this::runAll);
+                borrowed++;
+            } catch (OutOfMemoryError noThread) {
+                // A thread that is already borrowed will run the task.
+                if (borrowed == 0) {
+                    throw noThread;
+                }
+            }
         }
         waiting.add(work);
     }
@@ -74,9 +81,9 @@ public class BoundedExecutor extends AbstractExecutorService {
         return running.contains(Thread.currentThread());
     }
 
-    /** Returns true if a new task would have to wait. */
+    /** Returns true if as many tasks are running as the limit allows. */
     public synchronized boolean isFull() {
-        return borrowed == limit;
+        return running.size() == limit;
     }
 
     private void runAll() {
@@ -92,7 +99,7 @@ public class BoundedExecutor extends AbstractExecutorService {
     private static void run(Runnable work) {
         try {
             work.run();
-        } catch (RuntimeException | Error e) {
+        } catch (Throwable e) {
             Thread thread = Thread.currentThread();
             thread.getUncaughtExceptionHandler().uncaughtException(thread, e);
         }

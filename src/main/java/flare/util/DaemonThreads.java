@@ -1,6 +1,7 @@
 package flare.util;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadFactory;
@@ -55,10 +56,18 @@ public final class DaemonThreads {
      * @param task the subject of the warning, such as "A metadata backup"
      */
     public static void stop(ExecutorService executor, String task) {
-        executor.shutdown();
+        stop(List.of(executor), task);
+    }
+
+    /** Like {@link #stop(ExecutorService, String)}, with one time limit for all executors. */
+    public static void stop(List<? extends ExecutorService> executors, String task) {
+        executors.forEach(ExecutorService::shutdown);
+        long deadlineNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(STOP_SECONDS);
         try {
-            if (!executor.awaitTermination(STOP_SECONDS, TimeUnit.SECONDS)) {
-                LoggerFactory.getLogger(DaemonThreads.class).warn("{} is still waiting for the disk", task);
+            for (ExecutorService executor : executors) {
+                if (!executor.awaitTermination(deadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS)) {
+                    LoggerFactory.getLogger(DaemonThreads.class).warn("{} is still waiting for the disk", task);
+                }
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

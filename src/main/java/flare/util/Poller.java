@@ -1,9 +1,9 @@
 package flare.util;
 
 import java.time.Duration;
-import java.util.HashMap;
-import java.util.Map;
-import java.util.Objects;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Future;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -17,8 +17,7 @@ public final class Poller extends BoundedExecutor {
 
     private static final Logger LOG = LoggerFactory.getLogger(Poller.class);
 
-    /** The timers refer to these tasks only by a key, so that they do not keep a closed component in memory. */
-    private final Map<Object, Runnable> delayed = new HashMap<>();
+    private final List<Future<?>> timers = new ArrayList<>();
 
     public Poller() {
         super(1, Unlogged.propagateTo(PollerThreads::execute));
@@ -27,23 +26,22 @@ public final class Poller extends BoundedExecutor {
     /** Runs the task after the delay, unless the poller has been shut down by then. */
     public synchronized void schedule(Duration delay, Runnable task) {
         if (!isShutdown()) {
-            Object key = new Object();
-            delayed.put(key, task);
-            PollerThreads.after(delay, () -> submitDelayed(key));
+            timers.removeIf(Future::isDone);
+            timers.add(PollerThreads.after(delay, () -> submitUnlessShutdown(task)));
         }
     }
 
-    private synchronized void submitDelayed(Object key) {
+    private synchronized void submitUnlessShutdown(Runnable task) {
         if (!isShutdown()) {
-            execute(() -> takeDelayed(key).run());
+            execute(() -> {
+                if (!isShutdown()) {
+                    task.run();
+                }
+            });
         }
     }
 
-    private synchronized Runnable takeDelayed(Object key) {
-        return Objects.requireNonNullElse(delayed.remove(key), () -> {});
-    }
-
-    /** Runs the task once per period, until the poller is shut down or the task throws. Missed runs are skipped. */
+    /** Runs the task until the poller is shut down, even if it throws. Each pause lasts between half a period and a whole one. */
     public void repeat(Duration firstDelay, Duration period, Runnable task) {
         repeat(firstDelay, () -> period, task);
     }
@@ -53,28 +51,28 @@ public final class Poller extends BoundedExecutor {
         schedule(firstDelay, () -> {
             try {
                 task.run();
-                repeat(untilNextRun(System.nanoTime(), period.get()), period, task);
-            } catch (RuntimeException e) {
+            } catch (RuntimeException | Error e) {
                 LOG.atLevel(isShutdown() ? Level.DEBUG : Level.ERROR)
                         .setCause(e)
-                        .log("A periodic task has ended");
+                        .log("A periodic task has failed, retrying");
             }
+            repeat(untilNextRun(System.nanoTime(), period.get()), period, task);
         });
     }
 
     /**
-     * Returns the time until the first multiple of the period that is at least half a period away. Tasks thus become due
+     * Returns the time until the next multiple of the period, but at least half a period. Tasks thus become due
      * together, and an idle process wakes up once for all of them.
      */
     static Duration untilNextRun(long nowNanos, Duration period) {
         long periodNanos = Math.max(1, period.toNanos());
-        long nanos = periodNanos - Math.floorMod(nowNanos, periodNanos);
-        return Duration.ofNanos(nanos).plusNanos(nanos < periodNanos / 2 ? periodNanos : 0);
+        return Duration.ofNanos(Math.max(periodNanos / 2, periodNanos - Math.floorMod(nowNanos, periodNanos)));
     }
 
     @Override
     public synchronized void shutdown() {
         super.shutdown();
-        delayed.clear();
+        timers.forEach(timer -> timer.cancel(false));
+        timers.clear();
     }
 }

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -33,21 +34,29 @@ final class PollerThreads {
         ScheduledThreadPoolExecutor timer = new ScheduledThreadPoolExecutor(1, task -> create("flare-timer", task));
         timer.setKeepAliveTime(DaemonThreads.IDLE_TIME.toMillis(), TimeUnit.MILLISECONDS);
         timer.allowCoreThreadTimeOut(true);
+        timer.setRemoveOnCancelPolicy(true);
         return timer;
     }
 
-    /** The thread must not stay in the group of its creator, which may be that of one Raft peer. */
+    /** The thread inherits nothing from its creator, which may belong to one Raft peer or to an embedding application. */
     private static Thread create(String name, Runnable task) {
         ThreadGroup root = Thread.currentThread().getThreadGroup();
         while (root.getParent() != null) {
             root = root.getParent();
         }
-        return Thread.ofPlatform().group(root).name(name).daemon().unstarted(task);
+        Thread thread = Thread.ofPlatform()
+                .group(root)
+                .name(name)
+                .daemon()
+                .inheritInheritableThreadLocals(false)
+                .unstarted(task);
+        thread.setContextClassLoader(PollerThreads.class.getClassLoader());
+        return thread;
     }
 
     /** Runs a task that never blocks on the timer's thread. */
-    static void after(Duration delay, Runnable task) {
-        var _ = TIMER.schedule(task, TimeUnit.NANOSECONDS.convert(delay), TimeUnit.NANOSECONDS);
+    static Future<?> after(Duration delay, Runnable task) {
+        return TIMER.schedule(task, TimeUnit.NANOSECONDS.convert(delay), TimeUnit.NANOSECONDS);
     }
 
     static void execute(Runnable task) {
@@ -61,7 +70,7 @@ final class PollerThreads {
     /** Doubles the number of new threads each time, because the tasks of many disks may hang at once. */
     private static void watch(int newThreads) {
         if (WATCHING.compareAndSet(false, true)) {
-            after(MAX_WAIT, () -> {
+            var _ = after(MAX_WAIT, () -> {
                 WATCHING.set(false);
                 int needed = Math.min(newThreads, WAITING.size());
                 if (needed > 0) {

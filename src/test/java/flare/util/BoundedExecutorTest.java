@@ -33,10 +33,9 @@ class BoundedExecutorTest {
     void borrowsNoMoreThreadsThanItsLimit() {
         BoundedExecutor pair = new BoundedExecutor(2, borrowings::add);
         pair.execute(() -> done.add("a"));
-        assertThat(pair.isFull()).isFalse();
         pair.execute(() -> done.add("b"));
         pair.execute(() -> done.add("c"));
-        assertThat(pair.isFull()).isTrue();
+        assertThat(pair.isFull()).as("before the threads have started").isFalse();
         assertThat(borrowings).hasSize(2);
 
         pair.shutdown();
@@ -60,6 +59,22 @@ class BoundedExecutorTest {
 
         assertThat(Thread.interrupted()).isFalse();
         assertThat(done).containsExactly("interrupted: true");
+    }
+
+    @Test
+    void needsOnlyOneThreadIfNoMoreCanStart() {
+        BoundedExecutor pair = new BoundedExecutor(2, work -> {
+            if (!borrowings.isEmpty()) {
+                throw new OutOfMemoryError("unable to create native thread");
+            }
+            borrowings.add(work);
+        });
+        pair.execute(() -> done.add("a"));
+        pair.execute(() -> done.add("b"));
+
+        borrowings.remove().run();
+
+        assertThat(done).containsExactly("a", "b");
     }
 
     @Test

@@ -31,8 +31,8 @@ class PollerTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"0, 1000", "3, 997", "500, 500", "501, 1499", "7250, 750", "-250, 1250"})
-    void runsAtTheNextMultipleOfThePeriodThatIsHalfAPeriodAway(long nowMillis, long delayMillis) {
+    @CsvSource({"0, 1000", "3, 997", "500, 500", "999, 500", "7250, 750", "-750, 750"})
+    void runsAtTheNextMultipleOfThePeriodButPausesForHalfAPeriod(long nowMillis, long delayMillis) {
         assertThat(Poller.untilNextRun(nowMillis * 1_000_000, Duration.ofSeconds(1)))
                 .isEqualTo(Duration.ofMillis(delayMillis));
     }
@@ -66,6 +66,17 @@ class PollerTest {
 
         poller.shutdown();
         assertThat(poller.awaitTermination(1, TimeUnit.MINUTES)).isTrue();
+    }
+
+    @Test
+    void repeatsATaskThatHasFailed() throws InterruptedException {
+        CountDownLatch runs = new CountDownLatch(3);
+        newPoller().repeat(Duration.ZERO, PERIOD, () -> {
+            runs.countDown();
+            throw new OutOfMemoryError("unable to create native thread");
+        });
+
+        assertThat(runs.await(1, TimeUnit.MINUTES)).isTrue();
     }
 
     @Test

@@ -32,7 +32,7 @@ final class LocalPeers implements Peers {
 
     private static final Logger LOG = LoggerFactory.getLogger(LocalPeers.class);
     private static final Duration PERIOD = Duration.ofMillis(100);
-    /** The period while the store is idle and has a leader. */
+    /** The period while nothing changes. A change starts a check at once. */
     private static final Duration IDLE_PERIOD = Duration.ofSeconds(1);
 
     private static final Duration LOG_INTERVAL = Duration.ofSeconds(30);
@@ -49,6 +49,7 @@ final class LocalPeers implements Peers {
     private final AtomicLong appliedIndex = new AtomicLong(-1);
     private final AtomicBoolean stopping = new AtomicBoolean();
     private final Poller monitor = new Poller();
+    private final Runnable wake = this::checkSoon;
     private volatile OpenPeer serving;
     private volatile Optional<String> noMajority = Optional.empty();
     private volatile boolean closed;
@@ -118,12 +119,17 @@ final class LocalPeers implements Peers {
     }
 
     private Duration period() {
-        return isHealthy && changes.isQuietFor(ChangeSignal.SETTLE_TIME) ? IDLE_PERIOD : PERIOD;
+        return isHealthy && changes.trySleep(wake, Duration.ZERO) ? IDLE_PERIOD : PERIOD;
+    }
+
+    private void checkSoon() {
+        monitor.schedule(Duration.ZERO, this::check);
     }
 
     private void check() {
         try {
             slots.update();
+            boolean wasHealthy = isHealthy;
             isHealthy = !slots.hasDisks();
             if (!slots.hasDisks()) {
                 slots.all()
@@ -145,7 +151,7 @@ final class LocalPeers implements Peers {
             boolean hasLeader = !node.failed() && node.condition().follows();
             Optional<List<String>> members =
                     hasLeader ? Optional.of(node.members().ids()) : Optional.empty();
-            leaderSeenNanos = hasLeader ? System.nanoTime() : leaderSeenNanos;
+            leaderSeenNanos = hasLeader || wasHealthy ? System.nanoTime() : leaderSeenNanos;
             boolean overdue = System.nanoTime() - leaderSeenNanos > ELECTION_LIMIT.toNanos();
             if (!PeerRestarts.run(slots, launcher, manager.origin(), members, overdue, reserve)) {
                 String reason = "No Raft peer of this process can run (" + String.join("; ", slots.problems())
@@ -275,6 +281,7 @@ final class LocalPeers implements Peers {
     @Override
     public void close() {
         closed = true;
+        changes.cancel(wake);
         monitor.shutdown();
         manager.close();
         beacon.close();

@@ -235,7 +235,9 @@ final class PeerLauncher implements Closeable {
                 .toList();
         Supplier<List<Member>> moved =
                 () -> Stream.concat(local.stream(), remote.all().stream()).toList();
-        return new PeerStart(settings, bind, replicated, group, moved, onFailure)
+        Consumer<Throwable> report =
+                onFailure.andThen(cause -> replicated.changes().raise());
+        return new PeerStart(settings, bind, replicated, group, moved, report)
                 .start(slot.directory(), configured, enrollment);
     }
 

@@ -53,7 +53,7 @@ final class DirectoryWatch implements Closeable {
     private final Poller timer = new Poller();
     private final AtomicReference<@Nullable Loss> loss = new AtomicReference<>();
 
-    // Only the timer's thread uses the following fields.
+    // Only the timer's tasks use the following fields.
     private Optional<Loss> logged = Optional.empty();
     private boolean segmentWasMissing;
 
@@ -72,7 +72,7 @@ final class DirectoryWatch implements Closeable {
         this.failure = failure;
     }
 
-    /** Starts the periodic checks. The log is measured on the same thread, because that also waits for this disk. */
+    /** Starts the periodic checks. The log is measured by the same poller, because that also waits for this disk. */
     void start(LogSpaceWatch logSpace) {
         timer.repeat(PERIOD, PERIOD, () -> check(logSpace));
     }

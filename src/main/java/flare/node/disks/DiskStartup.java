@@ -40,7 +40,7 @@ final class DiskStartup {
     private final List<DiskMonitor> monitors;
     private final DiskRegistry registry;
     private final DataDirRecords dataDir;
-    private final Executor dataDirThread;
+    private final Executor dataDirWrites;
     private final Runnable allowFormatting;
     private final Duration timeout;
     private final Map<Path, CompletableFuture<DiskContent>> examinations = new HashMap<>();
@@ -52,13 +52,13 @@ final class DiskStartup {
             List<DiskMonitor> monitors,
             DiskRegistry registry,
             DataDirRecords dataDir,
-            Executor dataDirThread,
+            Executor dataDirWrites,
             Runnable allowFormatting) {
         this.settings = settings;
         this.monitors = monitors;
         this.registry = registry;
         this.dataDir = dataDir;
-        this.dataDirThread = dataDirThread;
+        this.dataDirWrites = dataDirWrites;
         this.allowFormatting = allowFormatting;
         this.timeout = settings.data().diskCheckTimeout();
     }
@@ -91,7 +91,7 @@ final class DiskStartup {
         if (settings.node().dataOnly()) {
             rejectMetadata(contents);
         }
-        CompletableFuture<DataDirRecords.Found> reading = CompletableFuture.supplyAsync(dataDir::read, dataDirThread);
+        CompletableFuture<DataDirRecords.Found> reading = CompletableFuture.supplyAsync(dataDir::read, dataDirWrites);
         DataDirRecords.Found found = await(reading::isDone, timeout)
                 ? reading.join()
                 : new DataDirRecords.Found(List.of(), List.of(settings.node().dataDir()));

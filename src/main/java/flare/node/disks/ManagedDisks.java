@@ -34,7 +34,7 @@ public final class ManagedDisks implements DiskSet, AutoCloseable {
     private final DataDirRecords dataDir;
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
     private final Poller watchdog = new Poller();
-    private final Poller dataDirThread = new Poller();
+    private final Poller dataDirWrites = new Poller();
     private volatile Map<UUID, Path> unlisted = Map.of();
     private volatile boolean formatting;
     private volatile boolean started;
@@ -65,13 +65,13 @@ public final class ManagedDisks implements DiskSet, AutoCloseable {
 
     /** Opens the disks and starts to check them. Waits until one disk is present, or the thread is interrupted. */
     public ManagedDisks start() {
-        unlisted = new DiskStartup(settings, monitors, registry, dataDir, dataDirThread, () -> formatting = true).run();
+        unlisted = new DiskStartup(settings, monitors, registry, dataDir, dataDirWrites, () -> formatting = true).run();
         started = true;
         awaitRecordStored();
         monitors.forEach(DiskMonitor::schedule);
         Duration tick = settings.data().diskCheckTimeout().dividedBy(HangDetector.TICKS_PER_TIMEOUT);
         watchdog.repeat(Duration.ZERO, tick, this::watch);
-        dataDirThread.repeat(
+        dataDirWrites.repeat(
                 Duration.ZERO, settings.data().diskCheckInterval(), () -> dataDir.write(registry.record()));
         return this;
     }
@@ -128,7 +128,7 @@ public final class ManagedDisks implements DiskSet, AutoCloseable {
     /** Waits until the current record is stored everywhere, but no longer than a disk may hang. */
     public void awaitRecordStored() {
         List<CompletableFuture<Void>> writes = new ArrayList<>();
-        writes.add(CompletableFuture.runAsync(() -> dataDir.write(registry.record()), dataDirThread));
+        writes.add(CompletableFuture.runAsync(() -> dataDir.write(registry.record()), dataDirWrites));
         monitors.stream().filter(DiskMonitor::isOnline).forEach(monitor -> writes.add(monitor.stepNow()));
         DiskStartup.await(
                 () -> writes.stream().allMatch(CompletableFuture::isDone),
@@ -190,7 +190,7 @@ public final class ManagedDisks implements DiskSet, AutoCloseable {
     @Override
     public void close() {
         watchdog.shutdown();
-        dataDirThread.shutdown();
+        dataDirWrites.shutdown();
         CompletableFuture<?>[] stopped = monitors.stream()
                 .map(monitor -> {
                     Duration limit =
@@ -204,6 +204,6 @@ public final class ManagedDisks implements DiskSet, AutoCloseable {
                 })
                 .toArray(CompletableFuture<?>[]::new);
         CompletableFuture.allOf(stopped).join();
-        DaemonThreads.stop(dataDirThread, "A write to flare.data-dir");
+        DaemonThreads.stop(dataDirWrites, "A write to flare.data-dir");
     }
 }

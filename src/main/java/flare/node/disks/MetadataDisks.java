@@ -204,7 +204,6 @@ public final class MetadataDisks implements DiskSet, AutoCloseable {
 
     @Override
     public void close() {
-        pollers.forEach(Poller::shutdown);
-        pollers.forEach(poller -> DaemonThreads.stop(poller, "A check of flare.metadata-dirs"));
+        DaemonThreads.stop(pollers, "A check of flare.metadata-dirs");
     }
 }
