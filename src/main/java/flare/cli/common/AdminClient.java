@@ -72,7 +72,9 @@ final class AdminClient {
             try (InputStream body = bodyOf(current)) {
                 write = change.apply(body.readAllBytes());
             }
-            current.headers().firstValue("ETag").ifPresent(etag -> write.header("If-Match", etag));
+            // A setting that does not exist has no ETag.
+            Optional<String> etag = current.headers().firstValue("ETag");
+            write.header(etag.isPresent() ? "If-Match" : "If-None-Match", etag.orElse("*"));
             HttpResponse<InputStream> written = exchangeWithToken(writePath, write);
             if (written.statusCode() != 412 || attempt == MAX_UPDATE_ATTEMPTS) {
                 return bodyOf(written);
