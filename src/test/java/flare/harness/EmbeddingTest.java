@@ -13,11 +13,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import org.apache.pekko.dispatch.DispatcherPrerequisites;
-import org.apache.pekko.dispatch.ExecutorServiceConfigurator;
-import org.apache.pekko.dispatch.ExecutorServiceFactory;
+import org.apache.pekko.dispatch.MessageDispatcher;
+import org.apache.pekko.dispatch.MessageDispatcherConfigurator;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -26,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 class EmbeddingTest {
 
-    private static final String BLOCKING_EXECUTOR = "pekko.actor.default-blocking-io-dispatcher.executor";
+    private static final String BLOCKING_TYPE = "pekko.actor.default-blocking-io-dispatcher.type";
     /**
      * One of two users of the broken dispatcher before the Raft port and log are open. The other reads a secret file.
      */
@@ -58,7 +57,7 @@ class EmbeddingTest {
     @Test
     void startupErrorLeavesNothingOpen() throws Exception {
         String broken = "%s = \"%s\", %s = \"%s\""
-                .formatted(BLOCKING_EXECUTOR, BrokenExecutor.class.getName(), FILE_DISPATCHER, DEFAULT_DISPATCHER);
+                .formatted(BLOCKING_TYPE, BrokenDispatcher.class.getName(), FILE_DISPATCHER, DEFAULT_DISPATCHER);
         assertThatThrownBy(() -> start(broken)).isInstanceOf(LinkageError.class).hasMessage("injected");
         assertStartsAgain();
     }
@@ -68,7 +67,7 @@ class EmbeddingTest {
         try (ServerProcess server = new ServerProcess("broken", directory.resolve("data"))) {
             server.set("flare.cluster-secret", SECRET);
             server.set(FILE_DISPATCHER, DEFAULT_DISPATCHER);
-            server.set(BLOCKING_EXECUTOR, BrokenExecutor.class.getName()).start();
+            server.set(BLOCKING_TYPE, BrokenDispatcher.class.getName()).start();
             assertThat(server.awaitExit(Duration.ofSeconds(60))).isEqualTo(1);
             assertThat(Files.readString(directory.resolve("data.log"))).contains("LinkageError: injected");
         }
@@ -141,14 +140,14 @@ class EmbeddingTest {
     }
 
     /** Fails as if a class were missing or memory were exhausted. */
-    static final class BrokenExecutor extends ExecutorServiceConfigurator {
-        BrokenExecutor(Config config, DispatcherPrerequisites prerequisites) {
+    static final class BrokenDispatcher extends MessageDispatcherConfigurator {
+        BrokenDispatcher(Config config, DispatcherPrerequisites prerequisites) {
             super(config, prerequisites);
             throw new LinkageError("injected");
         }
 
         @Override
-        public ExecutorServiceFactory createExecutorServiceFactory(String id, ThreadFactory threads) {
+        public MessageDispatcher dispatcher() {
             throw new UnsupportedOperationException();
         }
     }
