@@ -122,7 +122,9 @@ class DiskReplacementTest {
     void startsAndRestartsIfTheDataDirectoryCannotBeCreated() throws IOException {
         Path dataDir = Files.createFile(root.resolve("file")).resolve("data");
         String disks = "flare.disks = \"%s/disk{1...3}\"".formatted(root);
-        try (EmbeddedServer server = new EmbeddedServer(dataDir, disks)) {
+        assertThatThrownBy(() -> new EmbeddedServer(dataDir, disks).close())
+                .hasMessageContainingAll("is not writable", "FLARE_REQUIRE_MOUNTS=false");
+        try (EmbeddedServer server = new EmbeddedServer(dataDir, disks + ", flare.data.require-mounts = false")) {
             store(server);
         }
         try (EmbeddedServer server = new EmbeddedServer(dataDir, disks)) {
