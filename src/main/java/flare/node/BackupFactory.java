@@ -53,7 +53,7 @@ record BackupFactory(Settings settings, Optional<DiskSet> disks, OpenedMetadata 
                 InstantSource.system());
         // Use a separate poller, because a disk or a network file system may hang.
         Poller poller = new Poller();
-        // A backup is late by up to one period.
+        // Check several times per interval, because a backup that is due waits for the next check.
         Duration period = Duration.ofMillis(
                 Math.clamp(settings.backup().interval().toMillis() / 10, 1000, CHECK_INTERVAL.toMillis()));
         poller.execute(schedule::refresh);

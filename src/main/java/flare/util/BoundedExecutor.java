@@ -28,7 +28,7 @@ public class BoundedExecutor extends AbstractExecutorService {
     private final Queue<Runnable> waiting = new ArrayDeque<>();
     private final Set<Thread> running = new HashSet<>();
 
-    /** The threads that have been requested and not yet returned. */
+    /** The number of borrowed threads, including those that have not started yet. */
     private int borrowed;
 
     private boolean shutdown;

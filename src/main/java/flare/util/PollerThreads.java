@@ -23,8 +23,8 @@ final class PollerThreads {
     private static final ScheduledThreadPoolExecutor TIMER = createTimer();
     private static final Queue<Runnable> WAITING = new ConcurrentLinkedQueue<>();
 
-    /** Set when a thread is asked to run the waiting tasks, and cleared by any thread that finds none. */
-    private static final AtomicBoolean TAKING = new AtomicBoolean();
+    /** True if a thread has been started to drain the queue. Any thread that finds the queue empty resets it. */
+    private static final AtomicBoolean DRAINING = new AtomicBoolean();
 
     private static final AtomicBoolean WATCHING = new AtomicBoolean();
 
@@ -61,7 +61,7 @@ final class PollerThreads {
 
     static void execute(Runnable task) {
         WAITING.add(task);
-        if (TAKING.compareAndSet(false, true)) {
+        if (DRAINING.compareAndSet(false, true)) {
             startThread();
         }
         watch(1);
@@ -96,7 +96,7 @@ final class PollerThreads {
             for (Runnable task = WAITING.poll(); task != null; task = WAITING.poll()) {
                 task.run();
             }
-            TAKING.set(false);
-        } while (!WAITING.isEmpty() && TAKING.compareAndSet(false, true));
+            DRAINING.set(false);
+        } while (!WAITING.isEmpty() && DRAINING.compareAndSet(false, true));
     }
 }

@@ -62,7 +62,7 @@ public final class GroupBeacon implements AutoCloseable {
     private static final Duration PERIOD = Duration.ofSeconds(1);
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
-    /** The period for a machine that had the group at the last contact. Its first failed contact ends before the DNS cache expires. */
+    /** The period for a machine that had the group at the last contact. One timeout and a retry must still fit into LISTEN_TIME. */
     private static final Duration MEMBER_PERIOD = Duration.ofSeconds(3);
 
     private final List<Member> targets;

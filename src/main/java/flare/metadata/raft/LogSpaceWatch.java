@@ -57,7 +57,7 @@ final class LogSpaceWatch {
         this.host = host;
     }
 
-    /** Accesses the disk. One thread calls this periodically. */
+    /** Accesses the disk. One poller calls this periodically. */
     void check() {
         measureFreeSpace();
         live.read(opened -> {
