@@ -205,7 +205,6 @@ class CorruptionTest {
 
     /** Without any reads, the scrubber must find the damage and healing must repair it. */
     @Test
-    @Tag("full")
     void scrubFindsDamageInUnreadChunks() throws Exception {
         List<List<Path>> chunks = List.copyOf(copiesByChunk().values());
         List<Path> damaged = new ArrayList<>();

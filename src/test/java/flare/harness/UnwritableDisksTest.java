@@ -106,7 +106,6 @@ class UnwritableDisksTest {
     }
 
     @Test
-    @Tag("full")
     void oneReadOnlyDirectoryServesReadsBeforeAndAfterARestart() throws Exception {
         LoopImage image = mount("disk", 256);
         ServerProcess server = create(List.of(image.mountPoint().resolve("data")));
