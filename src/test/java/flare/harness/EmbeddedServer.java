@@ -37,6 +37,17 @@ final class EmbeddedServer implements AutoCloseable {
         return admin.send("GET", path, new byte[0]);
     }
 
+    /** Returns the value of a metric without labels. A search for text could also match the metric's description. */
+    double metric(String name) throws IOException {
+        return admin("/metrics")
+                .body()
+                .lines()
+                .filter(line -> line.startsWith(name + " "))
+                .mapToDouble(line -> Double.parseDouble(line.substring(name.length())))
+                .findFirst()
+                .orElseThrow();
+    }
+
     JsonNode json(String path) throws IOException {
         return Admin.send(HttpRequest.newBuilder(flare.admin().resolve(path)));
     }

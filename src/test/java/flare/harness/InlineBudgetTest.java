@@ -7,6 +7,7 @@ import flare.metadata.MetadataSize;
 import flare.testing.Seed;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -15,6 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 class InlineBudgetTest {
 
     private static final int OBJECTS = 40;
+    private static final int OBJECT_BYTES = 4096;
 
     @Test
     void smallObjectsGoToTheDataNodesOnceTheMetadataIsLarge(@TempDir Path directory) throws IOException {
@@ -22,13 +24,16 @@ class InlineBudgetTest {
                 new EmbeddedServer(directory, "flare.raft { inline-budget = 100KiB, snapshot-entries = 20 }")) {
             assertThat(server.objects.put("first", body(0))).isEqualTo(200);
             assertThat(countChunks(server)).isZero();
+            assertThat(server.metric("flare_metadata_inline_stopped")).isZero();
             for (int number = 1; number <= OBJECTS; number++) {
                 assertThat(server.objects.put("fill/" + number, body(number))).isEqualTo(200);
             }
-            await().until(() -> {
+            // The empty objects cause snapshots, which move the others into the tables. Compaction cannot shrink them.
+            await().atMost(Duration.ofMinutes(1)).until(() -> {
                 server.objects.put("empty", new byte[0]);
-                return server.admin("/metrics").body().contains("flare_metadata_inline_stopped 1");
+                return server.metric("flare_metadata_size_bytes") > OBJECTS * OBJECT_BYTES;
             });
+            assertThat(server.metric("flare_metadata_inline_stopped")).isEqualTo(1);
 
             long before = countChunks(server);
             assertThat(server.objects.put("packed", body(0))).isEqualTo(200);
@@ -51,7 +56,7 @@ class InlineBudgetTest {
     }
 
     private static byte[] body(int number) {
-        return new Body(Seed.VALUE + number, 4096).bytes();
+        return new Body(Seed.VALUE + number, OBJECT_BYTES).bytes();
     }
 
     private static long countChunks(EmbeddedServer server) throws IOException {

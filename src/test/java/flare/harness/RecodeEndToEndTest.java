@@ -46,7 +46,7 @@ class RecodeEndToEndTest {
             assertSpace(server, 1.5 * size);
 
             assertThat(run(server, "status")).contains("flare metadata export").doesNotContain("flare recode start");
-            assertThat(server.admin("/metrics").body()).contains("flare_recode_export_needed 1");
+            assertThat(server.metric("flare_recode_export_needed")).isEqualTo(1);
             run(server, "metadata", "export", directory.resolve("backup.tar").toString());
             assertThat(run(server, "status")).doesNotContain("flare metadata export");
         }

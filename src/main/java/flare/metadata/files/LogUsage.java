@@ -17,12 +17,10 @@ import java.util.stream.Stream;
  * @param freeableBytes the size of the files that further snapshots would delete: closed segments, and tables that only
  *     snapshots still refer to
  * @param compactionBytes the most that a compaction of all tables would still have to write
- * @param tableBytes the size of the state's tables
  */
-public record LogUsage(
-        long logBytes, long freeableBytes, long compactionBytes, long freeBytes, long totalBytes, long tableBytes) {
+public record LogUsage(long logBytes, long freeableBytes, long compactionBytes, long freeBytes, long totalBytes) {
 
-    public static final LogUsage UNKNOWN = new LogUsage(0, 0, 0, 0, 0, 0);
+    public static final LogUsage UNKNOWN = new LogUsage(0, 0, 0, 0, 0);
 
     /** @param current the Ratis directory that contains the log */
     public static LogUsage measure(Path current, Path state) throws IOException {
@@ -46,7 +44,7 @@ public record LogUsage(
             freeable += segment.last().isPresent() ? bytes : 0;
         }
         File disk = current.toFile();
-        return new LogUsage(log, freeable, compaction, disk.getUsableSpace(), disk.getTotalSpace(), sum(live));
+        return new LogUsage(log, freeable, compaction, disk.getUsableSpace(), disk.getTotalSpace());
     }
 
     private static long sum(Map<String, Long> tables) {

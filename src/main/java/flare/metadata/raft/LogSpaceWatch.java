@@ -63,7 +63,7 @@ final class LogSpaceWatch {
         live.read(opened -> {
             try {
                 usage = LogUsage.measure(current, state);
-                size = MetadataSize.onDisk(usage.tableBytes(), inlineBudgetBytes, usage.totalBytes());
+                size = MetadataSize.onDisk(opened.tableBytes(), inlineBudgetBytes, usage.totalBytes());
                 freeSpace(opened, usage);
             } catch (IOException | UncheckedIOException e) {
                 // RocksDB refuses files that it is compacting itself. A failed disk also fails the next apply.

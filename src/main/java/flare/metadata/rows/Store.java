@@ -289,6 +289,15 @@ public final class Store implements AutoCloseable {
         }
     }
 
+    /** Returns the size of the current tables, without the output of a running compaction. */
+    public long tableBytes() throws IOException {
+        try {
+            return db.getAggregatedLongProperty("rocksdb.live-sst-files-size");
+        } catch (RocksDBException e) {
+            throw failure("Cannot measure the metadata", e);
+        }
+    }
+
     /** See {@link SpaceCompaction#flushBytes}. */
     public long flushBytes(long limitBytes) throws IOException {
         try {

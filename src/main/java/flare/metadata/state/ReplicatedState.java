@@ -58,6 +58,9 @@ public interface ReplicatedState extends AutoCloseable {
      */
     void compact(long minGainBytes, long spareBytes) throws IOException;
 
+    /** Returns the size of the current tables. A running compaction does not increase it. */
+    long tableBytes() throws IOException;
+
     /** Estimates what a checkpoint would write now. The result is only a lower bound if it exceeds the limit. */
     long flushBytes(long limitBytes) throws IOException;
 

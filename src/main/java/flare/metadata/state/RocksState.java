@@ -276,6 +276,19 @@ public final class RocksState implements ReplicatedState {
     }
 
     @Override
+    public long tableBytes() throws IOException {
+        closeLock.readLock().lock();
+        try {
+            if (closed) {
+                throw new IOException("The metadata store is closed");
+            }
+            return store.tableBytes();
+        } finally {
+            closeLock.readLock().unlock();
+        }
+    }
+
+    @Override
     public long flushBytes(long limitBytes) throws IOException {
         closeLock.readLock().lock();
         try {

@@ -30,7 +30,7 @@ class LogSpaceTest {
     })
     void asksForASnapshotBeforeTheLogTakesTheAvailableSpace(
             String situation, long freeable, long free, long total, boolean catchingUp, boolean expected) {
-        LogUsage usage = new LogUsage(freeable << 20, freeable << 20, 0, free << 20, total << 20, 0);
+        LogUsage usage = new LogUsage(freeable << 20, freeable << 20, 0, free << 20, total << 20);
 
         assertThat(rules.needsSnapshot(usage, catchingUp)).as(situation).isEqualTo(expected);
     }
@@ -38,13 +38,13 @@ class LogSpaceTest {
     @ParameterizedTest
     @CsvSource({"20, 160, 20", "900, 2000, 412", "900, 20000, 0"})
     void leavesSpaceForACompactionThatTheReserveCannotHold(long tables, long total, long expected) {
-        assertThat(rules.headroomBytes(new LogUsage(0, 0, tables << 20, 0, total << 20, 0)))
+        assertThat(rules.headroomBytes(new LogUsage(0, 0, tables << 20, 0, total << 20)))
                 .isEqualTo(expected << 20);
     }
 
     @Test
     void aSmallFlushFitsWhereAFullWriteBufferWouldNot() {
-        LogUsage usage = new LogUsage(4 << 20, 4 << 20, 0, 3 << 20, 160 << 20, 0);
+        LogUsage usage = new LogUsage(4 << 20, 4 << 20, 0, 3 << 20, 160 << 20);
 
         assertThat(rules.needsSnapshot(usage, false)).isFalse();
         assertThat(rules.withFlushOf(500_000).needsSnapshot(usage, false)).isTrue();

@@ -28,6 +28,11 @@ public interface SimpleState extends ReplicatedState {
     }
 
     @Override
+    default long tableBytes() throws IOException {
+        return 0;
+    }
+
+    @Override
     default long flushBytes(long limitBytes) throws IOException {
         return limitBytes;
     }
