@@ -35,8 +35,6 @@ import org.slf4j.LoggerFactory;
 final class Connector {
 
     private static final Logger LOG = LoggerFactory.getLogger(Connector.class);
-    private static final int CONNECT_TIMEOUT_MILLIS = 5_000;
-    private static final int RESPONSE_TIMEOUT_MILLIS = 10_000;
 
     private final LdapSettings settings;
 
@@ -146,14 +144,15 @@ final class Connector {
     private LDAPConnection open(LdapServer server) throws LDAPException {
         LDAPConnectionOptions options = new LDAPConnectionOptions();
         options.setUseSynchronousMode(true);
-        options.setConnectTimeoutMillis(CONNECT_TIMEOUT_MILLIS);
-        options.setResponseTimeoutMillis(RESPONSE_TIMEOUT_MILLIS);
+        int timeoutMillis = Math.toIntExact(settings.timeout().toMillis());
+        options.setConnectTimeoutMillis(timeoutMillis);
+        options.setResponseTimeoutMillis(2L * timeoutMillis);
         if (!settings.skipVerify()) {
             // By default, the library accepts a trusted certificate of any host.
             options.setSSLSocketVerifier(new HostNameSSLSocketVerifier(true));
         }
         LDAPConnection connection = new LDAPConnection(
-                server.isLdaps() ? new TimedSockets(sockets(), CONNECT_TIMEOUT_MILLIS) : null,
+                server.isLdaps() ? new TimedSockets(sockets(), timeoutMillis) : null,
                 options,
                 server.host(),
                 server.port());

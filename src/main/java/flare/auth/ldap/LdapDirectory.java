@@ -39,8 +39,8 @@ public final class LdapDirectory {
     private static final int MAX_NAME_LENGTH = 256;
     private static final int MAX_PASSWORD_LENGTH = 1_024;
 
-    /** Also ends a TLS handshake that stalls, which the library's timeouts do not always cover. */
-    private static final Duration CALL_TIMEOUT = Duration.ofSeconds(25);
+    /** Limits a whole call. This also ends a stalled TLS handshake, which the library's timeouts do not always cover. */
+    private static final int TIMEOUTS_PER_CALL = 5;
 
     private final LdapSettings settings;
     private final InstantSource clock;
@@ -161,7 +161,8 @@ public final class LdapDirectory {
     }
 
     /** An interrupt closes the socket of a virtual thread, so the work ends with its timeout. */
-    private static <T> CompletionStage<T> run(Callable<T> work) {
+    private <T> CompletionStage<T> run(Callable<T> work) {
+        long limitSeconds = settings.timeout().multipliedBy(TIMEOUTS_PER_CALL).toSeconds();
         CompletableFuture<T> result = new CompletableFuture<>();
         Thread thread = Thread.ofVirtual().name("flare-ldap").start(() -> {
             try {
@@ -170,11 +171,11 @@ public final class LdapDirectory {
                 result.completeExceptionally(e);
             }
         });
-        return result.orTimeout(CALL_TIMEOUT.toSeconds(), TimeUnit.SECONDS).exceptionallyCompose(failure -> {
+        return result.orTimeout(limitSeconds, TimeUnit.SECONDS).exceptionallyCompose(failure -> {
             if (failure instanceof TimeoutException) {
                 thread.interrupt();
-                return CompletableFuture.failedFuture(DirectoryException.unavailable(
-                        "The directory did not respond within " + CALL_TIMEOUT.toSeconds() + " s"));
+                return CompletableFuture.failedFuture(
+                        DirectoryException.unavailable("The directory did not respond within " + limitSeconds + " s"));
             }
             return CompletableFuture.failedFuture(failure);
         });

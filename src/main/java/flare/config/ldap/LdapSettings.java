@@ -24,9 +24,15 @@ public record LdapSettings(
         String userFilter,
         Optional<String> groupBase,
         Optional<String> groupFilter,
-        Duration syncInterval) {
+        Duration syncInterval,
+        Duration timeout) {
 
     private static final Duration MAX_SYNC_INTERVAL = Duration.ofHours(24);
+
+    /** With a shorter timeout, a search would end before the time limit that Flare requests from the server. */
+    private static final Duration MIN_TIMEOUT = Duration.ofSeconds(5);
+
+    private static final Duration MAX_TIMEOUT = Duration.ofMinutes(1);
     private static final Pattern MEMBER_BY_NAME = Pattern.compile("(?i)member(:[\\d.]+:)?=%s(\\)|$)");
 
     public LdapSettings {
@@ -57,6 +63,9 @@ public record LdapSettings(
         require(
                 syncInterval.toMillis() >= 100 && syncInterval.compareTo(MAX_SYNC_INTERVAL) <= 0,
                 "sync-interval is not allowed: expected 100ms to 24h");
+        require(
+                timeout.compareTo(MIN_TIMEOUT) >= 0 && timeout.compareTo(MAX_TIMEOUT) <= 0,
+                "timeout is not allowed: expected 5s to 1m");
     }
 
     public boolean isOn() {

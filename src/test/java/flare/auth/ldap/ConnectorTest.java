@@ -2,6 +2,7 @@ package flare.auth.ldap;
 
 import static flare.auth.ldap.TestDirectory.password;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import flare.auth.ldap.DirectoryException.Kind;
 import flare.http.tls.TlsFiles;
@@ -73,7 +74,7 @@ class ConnectorTest extends DirectoryFixture {
         try (ServerSocket silent = new ServerSocket(0, 5, InetAddress.getLoopbackAddress());
                 TestDirectory down = new TestDirectory()) {
             down.isDown = true;
-            configure("url = \"localhost:%d, %s, %s\""
+            configure("timeout = 5s, url = \"localhost:%d, %s, %s\""
                     .formatted(silent.getLocalPort(), down.url("ldaps"), ldap.url("ldaps")));
 
             assertThat(logIn("anna").isActive()).isTrue();
@@ -83,6 +84,7 @@ class ConnectorTest extends DirectoryFixture {
 
     @Test
     void namesTheWrongSetting() {
+        assertThatThrownBy(() -> configure("timeout = 1s")).hasMessageContaining("flare.ldap.timeout");
         configure("bind-password = mistaken");
         assertThat(assertFails(attempt("anna", "x"), Kind.UNAVAILABLE, "MINIO_IDENTITY_LDAP_LOOKUP_BIND_PASSWORD"))
                 .hasMessageNotContaining("mistaken");

@@ -105,7 +105,7 @@ public final class TestDirectory implements AutoCloseable {
         return """
                 flare.ldap {
                   url = "%s", ca-file = "%s", bind-dn = "cn=lookup", bind-password = "%s"
-                  user-base = "%s", group-base = "%s"
+                  user-base = "%s", group-base = "%s", timeout = 30s
                 }
                 """.formatted(url("ldaps"), TlsFiles.path("rsa.crt"), LOOKUP_PASSWORD, PEOPLE, GROUPS);
     }
