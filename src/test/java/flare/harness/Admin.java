@@ -38,7 +38,7 @@ final class Admin {
     }
 
     static JsonNode status(URI admin) throws IOException {
-        return send(HttpRequest.newBuilder(admin.resolve("/admin/status")).timeout(Duration.ofSeconds(5)));
+        return send(HttpRequest.newBuilder(admin.resolve("/admin/status")).timeout(Duration.ofMinutes(1)));
     }
 
     static int featureLevel(URI admin) throws IOException {

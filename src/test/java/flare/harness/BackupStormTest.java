@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.SplittableRandom;
+import java.util.function.Predicate;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -36,7 +37,10 @@ class BackupStormTest {
     private static final int WRITES_BETWEEN_RUNS = 10;
 
     /** With this rate, sending the new samples takes longer than a kill's delay. */
-    private static final String RATE = "1500KB";
+    private static final String STORM_RATE = "1500KB";
+
+    /** With this rate, a run also outlasts a stall of the machine. The writers of a long storm could outpace it. */
+    private static final String SHORT_RATE = "600KB";
 
     private static final int MAX_KILL_DELAY_MILLIS = 1000;
 
@@ -59,6 +63,7 @@ class BackupStormTest {
     private record Original(OrderedWrites writes, Map<String, Version> versions, Map<Backup, Run> runs) {}
 
     private final SplittableRandom random = new SplittableRandom(Seed.VALUE);
+    private String slowRate = STORM_RATE;
     private int kills;
     private int restores;
 
@@ -67,6 +72,7 @@ class BackupStormTest {
 
     @Test
     void restoresAClusterAfterAKillInTheBackupAndInTheRestore() throws IOException {
+        slowRate = SHORT_RATE;
         try (BackupDestination destination = BackupDestination.directory(directory.resolve("directory"))) {
             List<Fault> faults = Rounds.isAll() ? List.of(Fault.NONE, Fault.LEADER) : List.of(Fault.LEADER);
             Original original = backUpAndDestroy(List.of(destination), faults);
@@ -153,7 +159,9 @@ class BackupStormTest {
                 original = new Original(writes, store.readVersions(OrderedWrites.BUCKETS), runs);
                 writes.assertInstant(original.versions, writes.position(), writes.position());
             }
-            assertThat(Admin.storesParity(cluster.api(1))).isTrue();
+            await().atMost(LIMIT)
+                    .ignoreExceptionsInstanceOf(IOException.class)
+                    .until(() -> Admin.storesParity(cluster.api(1)));
         }
         DurableFiles.deleteTree(site);
         for (BackupDestination destination : destinations) {
@@ -168,11 +176,13 @@ class BackupStormTest {
         ServerProcess follower = cluster.api((cluster.apis().indexOf(leader) + 1) % 3 + 1);
         List<String> leftovers = fault == Fault.PRUNING ? destination.addLeftovers() : List.of();
         boolean isSlow = fault == Fault.LEADER || fault == Fault.FOLLOWER;
-        destination.request(follower, "--keep", Integer.toString(KEPT), "--rate", isSlow ? RATE : "5MB");
+        destination.request(follower, "--keep", Integer.toString(KEPT), "--rate", isSlow ? slowRate : "5MB");
         if (isSlow) {
-            await().atMost(LIMIT).until(() -> status(follower).hasNonNull("running"));
+            awaitStatus(follower, status -> status.hasNonNull("running"));
             Sleep.millis(random.nextInt(MAX_KILL_DELAY_MILLIS));
-            assertThat(hasEnded(status(follower))).as("ended before the kill").isFalse();
+            assertThat(hasEnded(awaitStatus(follower, _ -> true)))
+                    .as("ended before the kill")
+                    .isFalse();
             kill(fault == Fault.LEADER ? leader : follower).start();
         } else if (fault == Fault.PRUNING) {
             await().atMost(LIMIT)
@@ -185,9 +195,7 @@ class BackupStormTest {
             leader.start();
         }
         ServerProcess survivor = fault == Fault.FOLLOWER ? leader : follower;
-        JsonNode ended = await().atMost(LIMIT)
-                .ignoreExceptionsInstanceOf(IOException.class)
-                .until(() -> status(survivor), BackupStormTest::hasEnded);
+        JsonNode ended = awaitStatus(survivor, BackupStormTest::hasEnded);
         assertThat(ended.at("/result/number").asLong())
                 .as("%s", ended)
                 .isEqualTo(destination.backups().getLast());
@@ -203,8 +211,11 @@ class BackupStormTest {
         return machine;
     }
 
-    private static JsonNode status(ServerProcess machine) throws IOException {
-        return Admin.get(machine, "/admin/backup");
+    /** Ignores failed requests, because a kill or a stall can cause an election. */
+    private static JsonNode awaitStatus(ServerProcess machine, Predicate<JsonNode> condition) {
+        return await().atMost(LIMIT)
+                .ignoreExceptionsInstanceOf(IOException.class)
+                .until(() -> Admin.get(machine, "/admin/backup"), condition);
     }
 
     private static boolean hasEnded(JsonNode status) {

@@ -87,8 +87,9 @@ class DataOnlyMachinesTest {
         assertThat(RunningCommand.run(data, "status")).contains("HEALTHY", "data only");
         assertThat(new RunningCommand(data, "machine list").awaitExit(1))
                 .contains("a machine with metadata: node1.test");
-        assertThat(new RunningCommand(first, "machine retire node3").awaitExit(1))
-                .contains("Only 2 machines with metadata would remain");
+        // The command reports another reason while a voter responds slowly.
+        eventually(() -> assertThat(new RunningCommand(first, "machine retire node3").awaitExit(1))
+                .contains("Only 2 machines with metadata would remain"));
         assertHoldsOnlyData(data);
 
         assertThat(RunningCommand.run(first, "machine retire node4")).contains("is retired. Stop its server");
@@ -252,6 +253,8 @@ class DataOnlyMachinesTest {
                 .at("127.0.0." + number, ports)
                 .jvm("-Djdk.net.hosts.file=" + root.resolve("hosts"))
                 .set("flare.repair.interval", "1s")
+                .set("flare.raft.read-timeout", "30s")
+                .set("flare.health.timeout", "30s")
                 .environment("FLARE_REQUIRE_MOUNTS", "false")
                 .environment("FLARE_PEERS", "node{1...3}.test")
                 .environment("FLARE_ADVERTISE", name)

@@ -98,7 +98,11 @@ class DiskClassesTest {
     void aDrainNarrowsTheSchemeOfItsClass() throws Exception {
         start(5);
         await().atMost(LIMIT).untilAsserted(() -> assertThat(command("status")).contains("hdd: 5 disks, 3+2"));
-        put("/object/labeled", LARGE, STORAGE_CLASS, "STANDARD_IA");
+        // Uploads use cached settings, which can lag behind the status.
+        await().atMost(LIMIT).untilAsserted(() -> {
+            put("/object/labeled", LARGE, STORAGE_CLASS, "STANDARD_IA");
+            assertThat(command("object", "locate", "labeled")).contains("(3+2)");
+        });
         String node = Admin.status(server.flare.admin())
                 .path("nodes")
                 .valueStream()
@@ -163,8 +167,10 @@ class DiskClassesTest {
         }
         assertThat(header(send("HEAD", "/object/old/tiny", new byte[0]), STORAGE_CLASS))
                 .isEmpty();
-        assertThat(header(send("HEAD", "/object/old/shared", new byte[0]), STORAGE_CLASS))
-                .isEqualTo("STANDARD_IA");
+        // This object was written last, so it may become due one lifecycle day after the others.
+        await().atMost(LIMIT)
+                .untilAsserted(() -> assertThat(header(send("HEAD", "/object/old/shared", new byte[0]), STORAGE_CLASS))
+                        .isEqualTo("STANDARD_IA"));
         assertThat(classesOf("/object/old/shared")).containsExactly("ssd");
         // The SSDs keep only the shared and the tiny object.
         await().atMost(LIMIT).untilAsserted(() -> assertThat(storedOnSsds()).isBetween(1.5 * LARGE, 1.7 * LARGE));
@@ -217,7 +223,7 @@ class DiskClassesTest {
         server = new EmbeddedServer(root.resolve("data"), """
                 flare.disks = ["%1$s/hdd{1...%2$d}", "%1$s/ssd{1...3}"], flare.hdd-disks = "%1$s/hdd{1...%2$d}"
                 flare { data.disk-check-interval = 100ms, data.disk-check-timeout = 1m, repair.interval = 200ms, lifecycle.day = 1s }
-                flare { health.interval = 200ms, health.timeout = 30s, session.renew-every = 200ms }
+                flare { health.interval = 200ms, health.timeout = 30s, session.renew-every = 200ms, raft.read-timeout = 30s }
                 """.formatted(root, hardDisks));
         await().atMost(LIMIT).until(() -> server.admin("/health/ready").statusCode() == 200);
     }

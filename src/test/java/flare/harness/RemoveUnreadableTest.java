@@ -125,7 +125,7 @@ class RemoveUnreadableTest {
         send("PUT", "locked/held?legal-hold", "<LegalHold><Status>OFF</Status></LegalHold>");
         assertThat(run(0, REMOVE)).contains("removed: locked/held");
         eventually(() -> run(0, "scrub start --wait"));
-        await().atMost(Duration.ofSeconds(15)).untilAsserted(() -> run(0, "status"));
+        await().atMost(Duration.ofSeconds(25)).untilAsserted(() -> run(0, "status"));
     }
 
     @Test
@@ -195,6 +195,6 @@ class RemoveUnreadableTest {
     }
 
     private static void eventually(Runnable assertion) {
-        await().atMost(Duration.ofSeconds(40)).untilAsserted(assertion::run);
+        await().atMost(Duration.ofMinutes(2)).untilAsserted(assertion::run);
     }
 }

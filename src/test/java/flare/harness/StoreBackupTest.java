@@ -1,7 +1,6 @@
 package flare.harness;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import flare.metadata.FeatureLevel;
 import flare.sync.backup.Meter;
@@ -138,7 +137,8 @@ class StoreBackupTest extends BackupFixture {
         assertThat(BackupDirectory.command(1, "backup", "key", destination.key().toString()))
                 .contains("already exists");
         try (EmbeddedServer stranger = new EmbeddedServer(root.resolve("stranger"), SETTINGS)) {
-            await().until(() -> Admin.featureLevel(stranger.flare.admin()) == FeatureLevel.SUPPORTED);
+            eventually(
+                    () -> assertThat(Admin.featureLevel(stranger.flare.admin())).isEqualTo(FeatureLevel.SUPPORTED));
             assertThat(stranger.command((run + " --key " + destination.key()).split(" "))
                             .output())
                     .contains("another store");
@@ -204,7 +204,7 @@ class StoreBackupTest extends BackupFixture {
                         server.json("/admin/backup").at("/result/error").asText())
                 .contains("canceled"));
 
-        run(0, "backup run --no-wait --rate 2MB");
+        run(0, "backup run --no-wait --rate 512KiB");
         awaitRunning();
         server.close();
         server = new EmbeddedServer(root.resolve("store"), SETTINGS);
@@ -212,11 +212,14 @@ class StoreBackupTest extends BackupFixture {
                         server.json("/admin/backup").at("/running/sentBytes").asLong())
                 .isPositive());
         eventually(() -> assertThat(destination.list()).hasSize(2));
+        // The manifest appears before the run ends, and the next wait must not see this run.
+        eventually(() ->
+                assertThat(server.json("/admin/backup").hasNonNull("running")).isFalse());
 
         for (int i = 4; i < 10; i++) {
             put("slow/" + i, 2_000_000);
         }
-        run(0, "backup run --no-wait --rate 2MB");
+        run(0, "backup run --no-wait --rate 800KB");
         awaitRunning();
         for (String key : objects.keySet()) {
             server.objects.delete(key);
@@ -230,13 +233,16 @@ class StoreBackupTest extends BackupFixture {
     void aRunWithdrawsIfAnotherHasTakenItsNumber() throws IOException {
         put("first", LARGE);
         backUp("");
-        put("second", LARGE);
-        run(0, "backup run --no-wait --rate 200KB");
+        // The run must outlast a stall of the disk.
+        put("second", 1_000_000);
+        run(0, "backup run --no-wait --rate 64KiB");
         awaitRunning();
 
         Repository repository = new Location(destination.directory().toString(), null, null, null).open();
         Manifest first = repository.select(Optional.empty());
         repository.add(new Manifest(Name.random(2), first.info(), first.bundles()));
+        // The next attempt then has little to send.
+        server.objects.delete("second");
 
         eventually(
                 () -> assertThat(destination.list().findValuesAsText("number")).containsExactly("1", "2", "3"));

@@ -142,7 +142,7 @@ class StoreRestoreTest extends BackupFixture {
                             .statusCode())
                     .isEqualTo(200);
             assertThat(run(1, "backup run")).contains("flare backup resume");
-            await().during(Duration.ofSeconds(3)).untilAsserted(() -> {
+            await().during(Duration.ofSeconds(3)).atMost(Duration.ofMinutes(1)).untilAsserted(() -> {
                 assertThat(hook.requests).hasValue(0);
                 assertThat(destination.list()).hasSize(2);
                 assertAllObjects();

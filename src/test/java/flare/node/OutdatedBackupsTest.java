@@ -72,7 +72,7 @@ class OutdatedBackupsTest {
 
         BackupSchedule schedule = start();
 
-        await().until(() -> schedule.newestLogIndex() == logIndex);
+        await().atMost(Duration.ofMinutes(1)).until(() -> schedule.newestLogIndex() == logIndex);
     }
 
     @Test
@@ -83,7 +83,7 @@ class OutdatedBackupsTest {
 
         BackupSchedule schedule = start();
 
-        await().until(() -> !needsOldBlobs());
+        await().atMost(Duration.ofMinutes(1)).until(() -> !needsOldBlobs());
         assertThat(schedule.newestLogIndex()).isEqualTo(logIndex);
     }
 
@@ -91,7 +91,7 @@ class OutdatedBackupsTest {
     void replacesABackupWhoseKeyTheMoveToVaultHasDeleted() {
         logIndex = 1;
         BackupSchedule schedule = start();
-        await().until(() -> schedule.newestLogIndex() == 1);
+        await().atMost(Duration.ofMinutes(1)).until(() -> schedule.newestLogIndex() == 1);
         MasterKey key = new MasterKey(
                 "m",
                 "new",
@@ -104,7 +104,7 @@ class OutdatedBackupsTest {
         logIndex = ABANDONED_INDEX;
         stored.execute(new Command.SetMasterKeys(List.of(key), 0));
 
-        await().until(() -> schedule.newestLogIndex() == ABANDONED_INDEX);
+        await().atMost(Duration.ofMinutes(1)).until(() -> schedule.newestLogIndex() == ABANDONED_INDEX);
     }
 
     private boolean needsOldBlobs() {

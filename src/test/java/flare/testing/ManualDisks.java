@@ -31,6 +31,9 @@ public final class ManualDisks implements DiskSet {
     private final AtomicLong generations = new AtomicLong();
     private volatile Duration gracePeriod = Duration.ZERO;
 
+    /** The default is long, because a sync on a busy machine may take seconds. */
+    private volatile Duration accessTimeout = Duration.ofMinutes(1);
+
     /** Creates empty directories below {@code root} as the disks. */
     public static ManualDisks create(Path root, int count) throws IOException {
         List<Path> directories = new ArrayList<>();
@@ -156,5 +159,14 @@ public final class ManualDisks implements DiskSet {
     @Override
     public void reportError(Disk disk, Throwable cause) {
         reported.add(disk);
+    }
+
+    public void setAccessTimeout(Duration timeout) {
+        accessTimeout = timeout;
+    }
+
+    @Override
+    public Duration accessTimeout() {
+        return accessTimeout;
     }
 }

@@ -17,6 +17,7 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
+import java.net.http.HttpTimeoutException;
 import java.nio.channels.UnresolvedAddressException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -168,9 +169,11 @@ public final class Transit {
         var exchange = client.sendAsync(request, BodyHandlers.limiting(BodyHandlers.ofByteArray(), MAX_BODY_BYTES));
         try {
             return exchange.get(settings.timeout().toMillis(), TimeUnit.MILLISECONDS);
-        } catch (TimeoutException e) {
-            throw new Failure(address + " did not respond within " + Durations.format(settings.timeout()), false);
-        } catch (ExecutionException e) {
+        } catch (TimeoutException | ExecutionException e) {
+            // The timeout for connecting has the same length, and may expire first.
+            if (e instanceof TimeoutException || e.getCause() instanceof HttpTimeoutException) {
+                throw new Failure(address + " did not respond within " + Durations.format(settings.timeout()), false);
+            }
             throw new Failure("cannot reach " + address + ": " + describe(e, token), false);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -33,7 +33,6 @@ import java.util.stream.Stream;
  */
 public final class DiskCopies {
 
-    private static final Duration DEFAULT_LIMIT = Duration.ofSeconds(5);
     private static final int MAX_BYTES = 1024 * 1024;
 
     /** An existing file. Its content is secret. */
@@ -84,13 +83,9 @@ public final class DiskCopies {
     private final Map<Disk, String> reported = new HashMap<>();
 
     public DiskCopies(DiskSet disks, String name) {
-        this(disks, name, DEFAULT_LIMIT);
-    }
-
-    public DiskCopies(DiskSet disks, String name, Duration limit) {
         this.disks = disks;
         this.name = name;
-        this.limit = limit;
+        this.limit = disks.accessTimeout();
     }
 
     public Path path(Disk disk) {

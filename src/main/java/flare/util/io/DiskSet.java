@@ -79,6 +79,11 @@ public interface DiskSet {
         return Duration.ZERO;
     }
 
+    /** Returns the time limit for one access to a small file, after which the disk is reported as hanging. */
+    default Duration accessTimeout() {
+        return Duration.ofSeconds(5);
+    }
+
     /** Returns true if the directory exists and is still on the same volume. The result is not cached. */
     default boolean isMounted(Disk disk) {
         return Files.isDirectory(disk.directory())

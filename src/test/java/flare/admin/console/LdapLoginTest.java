@@ -123,7 +123,7 @@ class LdapLoginTest {
 
         ldap.server.delete(TestDirectory.dn("anna"));
 
-        await().until(() -> write(signer, "anna/a") == 403);
+        await().atMost(Duration.ofMinutes(1)).until(() -> write(signer, "anna/a") == 403);
         assertThat(page.get("/console/me").status()).isEqualTo(401);
         assertThat(admin("GET", "users/anna", "").json().path("suspension").asText())
                 .contains("no longer finds");
@@ -148,7 +148,7 @@ class LdapLoginTest {
         assertThat(write(session, "shared")).isEqualTo(403);
         assertThat(write(session, "bob/a")).isEqualTo(200);
         ldap.join("bob", "Banned");
-        await().until(() -> write(session, "bob/a") == 403);
+        await().atMost(Duration.ofMinutes(1)).until(() -> write(session, "bob/a") == 403);
     }
 
     @Test

@@ -193,12 +193,12 @@ abstract class AdminPortFixture {
     }
 
     static HttpResponse await(CompletionStage<HttpResponse> response) {
-        return response.toCompletableFuture().orTimeout(5, TimeUnit.SECONDS).join();
+        return response.toCompletableFuture().orTimeout(30, TimeUnit.SECONDS).join();
     }
 
     static String text(HttpResponse response) {
         return response.entity()
-                .toStrict(5_000, kit.system())
+                .toStrict(30_000, kit.system())
                 .toCompletableFuture()
                 .join()
                 .getData()

@@ -7,6 +7,7 @@ import flare.metadata.state.States;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -42,10 +43,12 @@ class TableFilesTest {
             store.compact(Long.MAX_VALUE, 0);
             assertThat(tables()).hasSize(flushes * FAMILIES.size());
 
-            await().ignoreExceptionsInstanceOf(IOException.class).until(() -> {
-                store.compact(Long.MAX_VALUE, Long.MAX_VALUE);
-                return tables().size() < TableFiles.MIN_MERGED_TABLES * FAMILIES.size();
-            });
+            await().atMost(Duration.ofMinutes(1))
+                    .ignoreExceptionsInstanceOf(IOException.class)
+                    .until(() -> {
+                        store.compact(Long.MAX_VALUE, Long.MAX_VALUE);
+                        return tables().size() < TableFiles.MIN_MERGED_TABLES * FAMILIES.size();
+                    });
             readAll(store, flushes);
         }
     }

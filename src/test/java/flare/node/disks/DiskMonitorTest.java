@@ -7,9 +7,11 @@ import flare.config.Settings;
 import flare.model.DiskClass;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -20,7 +22,7 @@ class DiskMonitorTest {
         Path disk = Files.createDirectory(root.resolve("disk"));
         DiskRegistry registry = new DiskRegistry(List.of(disk));
         registry.update(record -> record.withCluster(UUID.randomUUID()));
-        CompletableFuture<Thread> checker = new CompletableFuture<>();
+        List<Thread> checkers = new CopyOnWriteArrayList<>();
         DiskMonitor monitor = new DiskMonitor(
                 0,
                 disk,
@@ -31,7 +33,7 @@ class DiskMonitorTest {
                         _ -> DiskClass.DEFAULT,
                         _ -> false,
                         Mount::of,
-                        path -> checker.complete(Thread.currentThread()),
+                        path -> checkers.add(Thread.currentThread()),
                         () -> true,
                         () -> {}));
         try {
@@ -39,11 +41,14 @@ class DiskMonitorTest {
             monitor.stepNow().join();
             assertThat(disk.resolve(DiskRecord.FILE)).exists();
 
+            // The next step may run on another thread.
+            checkers.clear();
             CompletableFuture<Void> step;
             // The monitor needs this lock after it has checked the disk, and before it writes the record.
             synchronized (registry) {
                 step = monitor.stepNow();
-                await().until(() -> checker.get().getState() == Thread.State.BLOCKED);
+                await().atMost(Duration.ofMinutes(1))
+                        .until(() -> checkers.stream().anyMatch(checker -> checker.getState() == Thread.State.BLOCKED));
                 Files.move(disk, root.resolve("unmounted"));
                 Files.createDirectory(disk);
             }

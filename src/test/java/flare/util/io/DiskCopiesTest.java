@@ -70,7 +70,8 @@ class DiskCopiesTest {
 
     @Test
     void hangingDiskIsReportedOnceAndDoesNotBlockTheOthers() throws Exception {
-        DiskCopies copies = new DiskCopies(disks, "file", Duration.ofSeconds(1));
+        disks.setAccessTimeout(Duration.ofSeconds(1));
+        DiskCopies copies = new DiskCopies(disks, "file");
         Disk hanging = all.get(0);
         // Opening a named pipe blocks until it has a writer.
         Path pipe = copies.path(hanging);
