@@ -114,12 +114,21 @@ public record Settings(
      * settings is in application.conf, which is not read if {@code -Dconfig.file} is set.
      */
     static Config stack(Config top) {
-        ConfigFactory.invalidateCaches();
+        refreshSystemProperties();
         return HoconErrors.explaining(() -> top.withFallback(ConfigFactory.defaultOverrides())
                 .withFallback(environment())
                 .withFallback(SettingsFile.load())
                 .withFallback(ConfigFactory.defaultReferenceUnresolved())
                 .resolve(ServiceLinks.hiddenFrom(ConfigFactory.systemEnvironment())));
+    }
+
+    /** The library caches the system properties, and a refresh also makes it parse every reference.conf again. */
+    private static void refreshSystemProperties() {
+        // The library omits the properties below java.version.
+        Config cached = ConfigFactory.systemProperties().withoutPath("java.version");
+        if (!cached.equals(ConfigFactory.parseProperties(System.getProperties()).withoutPath("java.version"))) {
+            ConfigFactory.invalidateCaches();
+        }
     }
 
     /** Returns the settings that are mapped from environment variables, not yet resolved. */

@@ -38,6 +38,22 @@ class SettingsTest {
     }
 
     @Test
+    void parsesTheDefaultsAgainOnlyIfASystemPropertyHasChanged() {
+        int port = Settings.load().http().port();
+        Config defaults = ConfigFactory.defaultReferenceUnresolved();
+        Settings.load();
+        assertThat(ConfigFactory.defaultReferenceUnresolved()).isSameAs(defaults);
+
+        System.setProperty("flare.http.port", "1234");
+        try {
+            assertThat(Settings.load().http().port()).isEqualTo(1234);
+        } finally {
+            System.clearProperty("flare.http.port");
+        }
+        assertThat(Settings.load().http().port()).isEqualTo(port);
+    }
+
+    @Test
     void readsTheDefaultsOfReferenceConf() {
         Settings settings = defaults();
 
