@@ -3,6 +3,9 @@ package flare.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import ch.qos.logback.classic.LoggerContext;
+import ch.qos.logback.classic.util.ContextInitializer;
+import ch.qos.logback.core.joran.spi.JoranException;
 import com.typesafe.config.ConfigFactory;
 import flare.config.Settings;
 import java.io.IOException;
@@ -11,12 +14,23 @@ import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.LoggerFactory;
 import picocli.CommandLine;
 
 class ServerCommandTest {
+
+    /** The command replaces the logging configuration of the JVM, which later tests rely on. */
+    @AfterAll
+    static void restoreLogging() throws JoranException {
+        LoggerContext context = (LoggerContext) LoggerFactory.getILoggerFactory();
+        context.reset();
+        context.getLogger("flare.access").setAdditive(true);
+        new ContextInitializer(context).autoConfig();
+    }
 
     @AfterEach
     void forgetConfigFile() {
