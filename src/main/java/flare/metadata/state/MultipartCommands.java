@@ -213,8 +213,7 @@ final class MultipartCommands {
         BucketRow.Builder bucket = buckets.get(upload.bucket());
         UploadInfo info = UploadRows.info(upload.id(), upload.key(), rows.open(upload));
         KeyCommands.requireEnabled(batch, info.extras().encryption());
-        ObjectCommands.checkCondition(
-                complete.condition(), objects.rows().current(upload.bucket(), upload.key()), upload.key());
+        objects.checkCurrent(complete.condition(), upload.bucket(), upload.key());
         List<PartRow> used = new ArrayList<>(complete.parts().size());
         List<PartRow> unused = new ArrayList<>();
         selectParts(complete, used, unused);

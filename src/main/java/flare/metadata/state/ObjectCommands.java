@@ -82,7 +82,7 @@ final class ObjectCommands {
     ObjectInfo put(Command.PutObject put) {
         BucketRow.Builder bucket = buckets.get(put.bucket());
         KeyCommands.requireEnabled(batch, put.extras().encryption());
-        checkCondition(put.condition(), versions.rows().current(put.bucket(), put.key()), put.key());
+        checkCurrent(put.condition(), put.bucket(), put.key());
         buckets.requireLockable(bucket, put.extras().lock());
         BucketCommands.requireEncrypted(bucket, put.extras().encryption().isPresent());
         ObjectInfo created = describe(
@@ -147,7 +147,7 @@ final class ObjectCommands {
         BucketRow.Builder bucket = buckets.get(copy.bucket());
         KeyCommands.requireEnabled(batch, copy.keys().flatMap(Command.NewKeys::own));
         ObjectRow source = source(copy.source());
-        checkCondition(copy.condition(), versions.rows().current(copy.bucket(), copy.key()), copy.key());
+        checkCurrent(copy.condition(), copy.bucket(), copy.key());
         buckets.requireLockable(bucket, copy.lock());
         versions.checkHistoryLimit(bucket);
         versions.checkQuota(bucket, copy.key(), versions.newId(bucket), source.getSize());
@@ -264,7 +264,7 @@ final class ObjectCommands {
     }
 
     private Deletion deleteKey(BucketRow.Builder bucket, Command.DeleteObject delete) {
-        checkCondition(delete.condition(), versions.rows().current(delete.bucket(), delete.key()), delete.key());
+        checkCurrent(delete.condition(), delete.bucket(), delete.key());
         return deleteKey(bucket, delete.key(), ObjectAttributes.ofDeleteMarker(delete.sourceStamp()));
     }
 
@@ -293,7 +293,14 @@ final class ObjectCommands {
         versions.add(bucket, key, ValueCodec.encode(versions.tracker().orderAsNewest(bucket, marker)));
     }
 
-    static void checkCondition(WriteCondition condition, @Nullable ObjectRow current, ObjectKey key) {
+    /** Checks the condition against the key's current version. Most writes have none, and save the lookup. */
+    void checkCurrent(WriteCondition condition, BucketId bucket, ObjectKey key) {
+        if (!condition.isNone()) {
+            checkCondition(condition, versions.rows().current(bucket, key), key);
+        }
+    }
+
+    private static void checkCondition(WriteCondition condition, @Nullable ObjectRow current, ObjectKey key) {
         if (condition.isNone()) {
             return;
         }

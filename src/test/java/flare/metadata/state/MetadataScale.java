@@ -50,6 +50,9 @@ public final class MetadataScale {
     /** The defaults of a server. */
     private static final StoreMemory MEMORY = new StoreMemory(64 << 20, 64 << 20);
 
+    /** A larger cache shortens the fill, and does not change the tables that it writes. */
+    private static final StoreMemory FILL_MEMORY = new StoreMemory(MEMORY.writeBufferBytes(), 1 << 30);
+
     private static final BucketId BUCKET = new BucketId(1);
     private static final List<NodeId> NODES =
             IntStream.rangeClosed(1, 3).mapToObj(NodeId::new).toList();
@@ -92,11 +95,12 @@ public final class MetadataScale {
         Path directory = Files.createDirectories(Path.of(arguments[1]));
         RocksLibrary.load(directory);
         RocksState.preload();
+        boolean fills = arguments[0].equals("fill");
         long startNanos = System.nanoTime();
-        try (RocksState state = RocksState.open(directory.resolve("state"), MEMORY)) {
+        try (RocksState state = RocksState.open(directory.resolve("state"), fills ? FILL_MEMORY : MEMORY)) {
             long openNanos = System.nanoTime() - startNanos;
             MetadataScale scale = new MetadataScale(state);
-            if (arguments[0].equals("fill")) {
+            if (fills) {
                 scale.fill(Long.parseLong(arguments[2]));
             } else {
                 print("objects", scale.objects);
