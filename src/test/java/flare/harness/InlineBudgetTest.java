@@ -18,19 +18,23 @@ class InlineBudgetTest {
     private static final int OBJECTS = 40;
     private static final int OBJECT_BYTES = 4096;
 
+    /** The first snapshot must follow the fill. Otherwise, the budget could send some of its objects to the data node. */
+    private static final String SETTINGS = "flare.raft { inline-budget = 100KiB, snapshot-entries = 200 }";
+
     @Test
     void smallObjectsGoToTheDataNodesOnceTheMetadataIsLarge(@TempDir Path directory) throws IOException {
-        try (EmbeddedServer server =
-                new EmbeddedServer(directory, "flare.raft { inline-budget = 100KiB, snapshot-entries = 20 }")) {
+        try (EmbeddedServer server = new EmbeddedServer(directory, SETTINGS)) {
             assertThat(server.objects.put("first", body(0))).isEqualTo(200);
             assertThat(countChunks(server)).isZero();
-            assertThat(server.metric("flare_metadata_inline_stopped")).isZero();
             for (int number = 1; number <= OBJECTS; number++) {
                 assertThat(server.objects.put("fill/" + number, body(number))).isEqualTo(200);
             }
-            // The empty objects cause snapshots, which move the others into the tables. Compaction cannot shrink them.
-            await().atMost(Duration.ofMinutes(1)).until(() -> {
-                server.objects.put("empty", new byte[0]);
+            assertThat(server.metric("flare_metadata_inline_stopped")).isZero();
+            // The empty objects cause a snapshot, which writes the others to the tables.
+            await().atMost(Duration.ofMinutes(2)).until(() -> {
+                for (int number = 0; number < OBJECTS; number++) {
+                    server.objects.put("empty", new byte[0]);
+                }
                 return server.metric("flare_metadata_size_bytes") > OBJECTS * OBJECT_BYTES;
             });
             assertThat(server.metric("flare_metadata_inline_stopped")).isEqualTo(1);
