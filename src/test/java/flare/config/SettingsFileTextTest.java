@@ -72,7 +72,7 @@ class SettingsFileTextTest {
 
         assertThatThrownBy(() -> load(text))
                 .hasMessageContainingAll("flare.conf, line 2", "double quotes")
-                .hasMessageNotContainingAny("2027", "kQ9x");
+                .hasMessageNotContainingAny("Summer", "20272027", "kQ9x");
         assertThatThrownBy(() -> HoconDocument.parse("state.conf", text, name -> Optional.empty()))
                 .hasMessageContainingAll("state.conf, line 2", "double quotes");
     }
