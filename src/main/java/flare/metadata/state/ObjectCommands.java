@@ -293,7 +293,7 @@ final class ObjectCommands {
         versions.add(bucket, key, ValueCodec.encode(versions.tracker().orderAsNewest(bucket, marker)));
     }
 
-    /** Checks the condition against the key's current version. Most writes have none, and save the lookup. */
+    /** Checks the condition against the key's current version. Skips the lookup if there is no condition. */
     void checkCurrent(WriteCondition condition, BucketId bucket, ObjectKey key) {
         if (!condition.isNone()) {
             checkCondition(condition, versions.rows().current(bucket, key), key);
