@@ -80,6 +80,23 @@ class PackagingTest {
     }
 
     @ParameterizedTest
+    @CsvSource({
+        "always [madvise] never, 2097152, true",
+        "[always] madvise never, 2097152, true",
+        "always madvise [never], 2097152, false",
+        "always [madvise] never, 536870912, false"
+    })
+    void theLauncherUsesHugePagesOfTwoMebibytes(String mode, long pageBytes, boolean used) throws Exception {
+        write("pages/enabled", mode + "\n");
+        write("pages/hpage_pmd_size", pageBytes + "\n");
+        write("runtime/bin/java", "#!/bin/sh\necho \"$@\"\n");
+        write("bin/flare", Files.readString(Path.of("flare")).replace("/sys/kernel/mm/transparent_hugepage", "pages"));
+
+        assertThat(run("bin/flare", "server").contains("-XX:+UseTransparentHugePages"))
+                .isEqualTo(used);
+    }
+
+    @ParameterizedTest
     @CsvSource({"status, true", "version, true", "server, false", "cluster, false", "import, false", "fsck, false"})
     void onlyShortCommandsPreferAQuickStartToPeakSpeed(String command, boolean isShort) throws Exception {
         write("flare.aot", "");
