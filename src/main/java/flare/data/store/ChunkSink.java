@@ -1,9 +1,11 @@
 package flare.data.store;
 
 import flare.data.DataNode.CopyReceipt;
+import flare.data.disk.FileBuffers;
 import flare.model.FlareException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -32,7 +34,8 @@ import scala.Tuple2;
  *   disk threads:                 └─► copy, checksum, write       └─► write, sync, rename, sync directory ─► receipt
  * </pre>
  *
- * <p>A chunk of up to 256 KiB is buffered completely, so it can go into a pack without a file of its own.
+ * <p>A chunk of up to 256 KiB is buffered completely, so it can go into a pack without a file of its own. If the writer
+ * collects the file in memory, the stream's thread copies each piece itself, and only the commit needs a disk thread.
  *
  * <p>At most one batch is being written while the next is buffered, which bounds the memory of a transfer.
  */
@@ -41,11 +44,13 @@ final class ChunkSink extends GraphStageWithMaterializedValue<SinkShape<ByteStri
     private final Inlet<ByteString> in = Inlet.create("ChunkSink.in");
     private final SinkShape<ByteString> shape = SinkShape.of(in);
     private final Supplier<ChunkWriter> begin;
+    private final FileBuffers buffers;
     private final Executor disk;
 
     /** @param begin starts the write without blocking, or throws if it is rejected; called once per materialization */
-    ChunkSink(Supplier<ChunkWriter> begin, Executor disk) {
+    ChunkSink(Supplier<ChunkWriter> begin, FileBuffers buffers, Executor disk) {
         this.begin = begin;
+        this.buffers = buffers;
         this.disk = disk;
     }
 
@@ -67,6 +72,7 @@ final class ChunkSink extends GraphStageWithMaterializedValue<SinkShape<ByteStri
         private @Nullable ChunkWriter writer;
         private List<ByteString> buffered = new ArrayList<>();
         private int bufferedBytes;
+        private boolean isCollected;
         private boolean diskBusy;
         private boolean upstreamFinished;
         private boolean ended;
@@ -78,6 +84,10 @@ final class ChunkSink extends GraphStageWithMaterializedValue<SinkShape<ByteStri
                 @Override
                 public void onPush() {
                     ByteString piece = grab(in);
+                    if (isCollected) {
+                        collect(piece);
+                        return;
+                    }
                     buffered.add(piece);
                     bufferedBytes += piece.size();
                     proceed();
@@ -101,9 +111,19 @@ final class ChunkSink extends GraphStageWithMaterializedValue<SinkShape<ByteStri
         public void preStart() {
             try {
                 writer = begin.get();
+                isCollected = writer.tryCollect(buffers);
                 pull(in);
             } catch (RuntimeException rejected) {
                 fail(rejected);
+            }
+        }
+
+        private void collect(ByteString piece) {
+            try {
+                Objects.requireNonNull(writer).append(List.of(piece));
+                pull(in);
+            } catch (RuntimeException e) {
+                fail(e);
             }
         }
 

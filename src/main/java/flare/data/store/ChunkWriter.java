@@ -11,6 +11,7 @@ import flare.data.DataNodeException.Kind;
 import flare.data.disk.DirectBuffers;
 import flare.data.disk.Disk;
 import flare.data.disk.FailStopDisk;
+import flare.data.disk.FileBuffers;
 import flare.data.pack.PackedChunk;
 import flare.data.store.ChunkFile.Footer;
 import flare.data.store.ChunkFile.Header;
@@ -33,11 +34,17 @@ import org.jspecify.annotations.Nullable;
  * Writes one copy to a temporary file, syncs it, and passes it to the store to install. A small copy goes into a pack
  * instead. Methods block on file I/O, but do not wait for a pack's fsync. The first call to {@link #commit} or
  * {@link #abort}, from any thread, ends the write.
+ *
+ * <p>There are three ways to write the file (decision 0039). A medium one is collected in memory and stored with one
+ * direct write, a large one gets a direct write for each batch, and any other goes through the page cache.
  */
 final class ChunkWriter {
 
     /** The minimum size of a write system call. Incoming pieces are buffered until they exceed this size. */
     static final int WRITE_BYTES = 256 * 1024;
+
+    /** For shorter copies, the page cache costs less than the additional wait for a direct write. */
+    private static final int MIN_COLLECTED_BYTES = 1024 * 1024 + 1;
 
     private final FailStopDisk disk;
     private final Supplier<Path> temporaries;
@@ -50,8 +57,11 @@ final class ChunkWriter {
     private int blocks;
     private int bytesInBlock;
     private long length;
-    /** The bytes after the last whole disk block. They are already checksummed and are written with the next batch. */
-    private byte[] carried = new byte[0];
+    /** The header, and later the bytes after the last whole disk block. They are written with the next batch. */
+    private byte[] carried;
+
+    /** Holds the file until it is written, if it is collected in memory. */
+    private FileBuffers.@Nullable Buffer collected;
 
     private Disk.@Nullable DiskFile file;
     /** The path of the temporary file, set just before the file is created. */
@@ -69,6 +79,7 @@ final class ChunkWriter {
         this.header = header;
         this.spec = spec;
         this.installer = installer;
+        this.carried = header.encode().array();
     }
 
     /** Callbacks through which the store installs a finished copy. */
@@ -77,7 +88,7 @@ final class ChunkWriter {
         /** Returns the destination for small chunks, or empty if packs are unavailable. */
         Optional<PackInstaller> packs();
 
-        boolean useDirectIo();
+        boolean allowsDirectIo();
 
         /** Durably renames the synced file to its final name, unless the same copy already exists. */
         CompletionStage<Void> install(Path temporary, IncomingCopy incoming);
@@ -92,18 +103,42 @@ final class ChunkWriter {
         CompletionStage<Void> install(PackedChunk chunk, IncomingCopy incoming);
     }
 
+    /** Returns true if the file is collected in memory, so that {@link #append} never blocks. Call this before it. */
+    synchronized boolean tryCollect(FileBuffers buffers) {
+        if (installer.allowsDirectIo() && spec.length() >= MIN_COLLECTED_BYTES && !isLarge()) {
+            collected = buffers.tryTake().orElse(null);
+        }
+        return collected != null;
+    }
+
+    private boolean isLarge() {
+        return spec.length() > 0 && ChunkFile.fileBytes(spec.length()) > FileBuffers.BUFFER_BYTES;
+    }
+
     synchronized void append(List<ByteString> pieces) {
         if (ended) {
             throw new DataNodeException(Kind.REFUSED, "The write of chunk " + header.chunk() + " was aborted");
         }
-        ByteBuffer buffer = DirectBuffers.take();
         try {
-            Disk.DiskFile out = openFile(buffer);
-            appendTo(out, buffer, pieces);
-            drainWholeBlocks(out, buffer);
+            if (collected != null) {
+                appendTo(collected.bytes(), pieces);
+            } else {
+                writeBatch(pieces);
+            }
         } catch (IOException | RuntimeException e) {
             abort();
             throw asUnchecked(e);
+        }
+    }
+
+    private void writeBatch(List<ByteString> pieces) throws IOException {
+        ByteBuffer buffer = DirectBuffers.take();
+        try {
+            appendTo(buffer, pieces);
+            carried = new byte[buffer.position() % Disk.BLOCK_BYTES];
+            int whole = buffer.position() - carried.length;
+            buffer.get(whole, carried);
+            drain(buffer.position(whole));
         } finally {
             DirectBuffers.release(buffer);
         }
@@ -126,7 +161,7 @@ final class ChunkWriter {
     }
 
     private boolean isSmall(List<ByteString> pieces) {
-        return file == null && pieces.stream().mapToLong(ByteString::size).sum() <= PackedChunk.MAX_LENGTH;
+        return length == 0 && pieces.stream().mapToLong(ByteString::size).sum() <= PackedChunk.MAX_LENGTH;
     }
 
     private CompletionStage<CopyReceipt> pack(List<ByteString> pieces, PackInstaller packs) {
@@ -140,18 +175,29 @@ final class ChunkWriter {
     }
 
     private CompletionStage<CopyReceipt> write(List<ByteString> pieces) throws IOException {
-        ByteBuffer buffer = DirectBuffers.take();
+        CopyReceipt receipt;
+        ByteBuffer spare = DirectBuffers.take();
         try {
-            Disk.DiskFile out = openFile(buffer);
-            appendTo(out, buffer, pieces);
-            CopyReceipt receipt = finish(out, buffer);
-            file = null;
-            out.close();
-            return installer
-                    .install(Objects.requireNonNull(temporary), new IncomingCopy(header, receipt, table()))
-                    .thenApply(durable -> receipt);
+            receipt = writeRest(collected == null ? spare : collected.bytes(), pieces);
         } finally {
-            DirectBuffers.release(buffer);
+            DirectBuffers.release(spare);
+            releaseCollected();
+        }
+        CHUNK_WRITTEN.reached();
+        Disk.DiskFile out = Objects.requireNonNull(file);
+        out.sync();
+        CHUNK_FILE_SYNCED.reached();
+        file = null;
+        out.close();
+        return installer
+                .install(Objects.requireNonNull(temporary), new IncomingCopy(header, receipt, table()))
+                .thenApply(durable -> receipt);
+    }
+
+    private void releaseCollected() {
+        if (collected != null) {
+            collected.release();
+            collected = null;
         }
     }
 
@@ -186,28 +232,20 @@ final class ChunkWriter {
 
     private void end() {
         ended = true;
+        releaseCollected();
         installer.ended(length);
     }
 
-    private Disk.DiskFile openFile(ByteBuffer buffer) {
-        if (file == null) {
-            temporary = temporaries.get();
-            file = installer.useDirectIo() ? disk.createLarge(temporary) : disk.create(temporary);
-            CHUNK_TEMPORARY_CREATED.reached();
-            buffer.put(header.encode());
-        }
+    private void appendTo(ByteBuffer buffer, List<ByteString> pieces) throws IOException {
         buffer.put(carried);
-        return file;
-    }
-
-    private void appendTo(Disk.DiskFile out, ByteBuffer buffer, List<ByteString> pieces) throws IOException {
+        carried = new byte[0];
         for (ByteString piece : pieces) {
             length += piece.size();
             checkLength(spec.length() < 0 ? ChunkFile.MAX_LENGTH : spec.length());
             for (ByteBuffer bytes : piece.getByteBuffers()) {
                 while (bytes.hasRemaining()) {
                     if (!buffer.hasRemaining()) {
-                        drain(out, buffer);
+                        drain(buffer);
                     }
                     int taken = Math.min(bytes.remaining(), buffer.remaining());
                     buffer.put(bytes.slice(bytes.position(), taken));
@@ -241,7 +279,8 @@ final class ChunkWriter {
         bytesInBlock = 0;
     }
 
-    private CopyReceipt finish(Disk.DiskFile out, ByteBuffer buffer) throws IOException {
+    private CopyReceipt writeRest(ByteBuffer buffer, List<ByteString> pieces) throws IOException {
+        appendTo(buffer, pieces);
         if (bytesInBlock > 0) {
             endBlock();
         }
@@ -251,13 +290,9 @@ final class ChunkWriter {
         ByteBuffer encoded = ChunkFile.encodeTable(table);
         Footer footer = new Footer(length, receipt.crc32c(), Hashes.crc32c(encoded), header.crc());
         if (buffer.remaining() < encoded.remaining() + ChunkFile.FOOTER_BYTES) {
-            drain(out, buffer);
+            drain(buffer);
         }
-        buffer.put(encoded).put(footer.encode());
-        drain(out, buffer);
-        CHUNK_WRITTEN.reached();
-        out.sync();
-        CHUNK_FILE_SYNCED.reached();
+        drain(buffer.put(encoded).put(footer.encode()));
         return receipt;
     }
 
@@ -265,15 +300,15 @@ final class ChunkWriter {
         return new BlockCrcs(Arrays.copyOf(crcs, blocks));
     }
 
-    private void drainWholeBlocks(Disk.DiskFile out, ByteBuffer buffer) throws IOException {
-        carried = new byte[buffer.position() % Disk.BLOCK_BYTES];
-        int whole = buffer.position() - carried.length;
-        buffer.get(whole, carried);
-        drain(out, buffer.position(whole));
-    }
-
-    private static void drain(Disk.DiskFile out, ByteBuffer buffer) throws IOException {
-        out.writeFully(buffer.flip());
+    /** Writes and empties the buffer. The first call creates the file. */
+    private void drain(ByteBuffer buffer) throws IOException {
+        if (file == null) {
+            temporary = temporaries.get();
+            boolean isDirect = collected != null || (installer.allowsDirectIo() && isLarge());
+            file = isDirect ? disk.createLarge(temporary) : disk.create(temporary);
+            CHUNK_TEMPORARY_CREATED.reached();
+        }
+        file.writeFully(buffer.flip());
         buffer.clear();
     }
 

@@ -6,6 +6,7 @@ import flare.data.DataNodeException;
 import flare.data.DataNodeException.Kind;
 import flare.data.disk.DiskThreads;
 import flare.data.disk.FailStopDisk;
+import flare.data.disk.FileBuffers;
 import flare.data.pack.PackedChunk;
 import flare.data.pack.Packs;
 import flare.data.store.ChunkFile.Header;
@@ -25,9 +26,6 @@ import org.apache.pekko.util.ByteString;
 
 /** Admission control for writes: limits concurrency, allows one write per chunk, and checks free space. */
 final class ChunkWrites {
-
-    /** Chunks up to this size go through the page cache. That includes all erasure-coded shards (decision 0039). */
-    private static final long MAX_BUFFERED_BYTES = 4 * 1024 * 1024;
 
     private final FailStopDisk disk;
     private final StoreDirectory directory;
@@ -59,7 +57,7 @@ final class ChunkWrites {
     }
 
     Sink<ByteString, CompletionStage<CopyReceipt>> sink(ChunkId chunk, WriteSpec spec) {
-        return Sink.fromGraph(new ChunkSink(() -> begin(chunk, spec), threads));
+        return Sink.fromGraph(new ChunkSink(() -> begin(chunk, spec), FileBuffers.OF_PROCESS, threads));
     }
 
     CompletionStage<CopyReceipt> write(ChunkId chunk, WriteSpec spec, ByteString whole) {
@@ -145,8 +143,8 @@ final class ChunkWrites {
         }
 
         @Override
-        public boolean useDirectIo() {
-            return settings.directWrites() && promisedBytes > MAX_BUFFERED_BYTES;
+        public boolean allowsDirectIo() {
+            return settings.directWrites();
         }
 
         @Override

@@ -5,6 +5,7 @@ import static flare.data.store.StoreFixture.await;
 import flare.chunk.BlockCrcs;
 import flare.data.CorruptChunkException;
 import flare.data.disk.FailStopDisk;
+import flare.data.disk.FileBuffers;
 import flare.data.disk.LocalDisk;
 import flare.data.store.ChunkFile.Header;
 import flare.model.BlobId;
@@ -87,7 +88,9 @@ final class ChunkStoreBench {
                         round,
                         "write: sink on the stream's thread",
                         chunk -> await(bytes().runWith(
-                                        new ChunkSink(() -> writer(disk, layout, chunk), inStage), fixture.system)));
+                                        new ChunkSink(
+                                                () -> writer(disk, layout, chunk), FileBuffers.OF_PROCESS, inStage),
+                                        fixture.system)));
                 measure(round, "write: FileIO + fsync + rename", this::writeWithFileIo);
                 measure(
                         round,
@@ -138,7 +141,7 @@ final class ChunkStoreBench {
                 WriteSpec.upload(CHUNK_BYTES),
                 new ChunkWriter.Installer() {
                     @Override
-                    public boolean useDirectIo() {
+                    public boolean allowsDirectIo() {
                         return true;
                     }
 

@@ -106,7 +106,8 @@ class DurabilityTest {
         Map<ChunkId, byte[]> acknowledged = new HashMap<>();
         try (FileChunkStore store = StoreFixture.open(disk, ROOT)) {
             for (int i = 0; i < 20; i++) {
-                byte[] bytes = StoreFixture.bytes(random, random.nextInt(600_000));
+                // The first copy is collected in memory before it is written.
+                byte[] bytes = StoreFixture.bytes(random, i == 0 ? 3_000_001 : random.nextInt(600_000));
                 fixture.put(store, StoreFixture.chunk(i), bytes);
                 acknowledged.put(StoreFixture.chunk(i), bytes);
             }
