@@ -9,11 +9,10 @@ import os
 import random
 import shutil
 import time
-from collections.abc import Callable
 from dataclasses import dataclass
 from typing import Any
 
-from bench_load import Load, Row, Sample, summarize
+from bench_load import MIB, Load, Row, Sample, summarize
 from bench_options import Options, select
 from bench_processes import Service
 from bench_transfers import OBJECT_BYTES, TRANSFER_ERRORS, Transfers
@@ -42,6 +41,11 @@ def select_clients(options: Options) -> list[str]:
     return names
 
 
+def is_transfer(row: Row) -> bool:
+    """Returns true for the rows of large, whole objects. The other rows use wrk."""
+    return row.size > MIB and not row.range_bytes
+
+
 def choose_ranges(row: Row) -> list[str]:
     """Returns the same random values of the Range header for every server, or none if the row transfers whole objects."""
     offsets = random.Random(0).sample(range(row.size - row.range_bytes), RANGES) if row.range_bytes else []
@@ -57,7 +61,7 @@ class Clients:
 
     def workloads(self, row: Row) -> list[Workload]:
         """Returns one workload for each selected client that sends different requests for the row."""
-        if row.size == 0 or row.range_bytes:
+        if row.size == 0 or row.range_bytes or (is_transfer(row) and row.size != OBJECT_BYTES):
             names = [PLAIN]
         elif row.method == "GET" and row.size < OBJECT_BYTES:
             names = [PLAIN if name == CHUNKED else name for name in self.names]
@@ -80,14 +84,25 @@ class Clients:
         row = workload.keys
         if workload.client == WARP:
             return self.warp.run(service, row, seconds)
-        if row.size == OBJECT_BYTES and not row.range_bytes:
-            put = self.transfers.put_signed_parts if workload.client == CHUNKED else self.transfers.put
-            return self.run_transfers(service, row, seconds, put if row.method == "PUT" else self.transfers.get)
+        if is_transfer(row):
+            return self.run_transfers(service, workload, seconds)
         sample = self.load.run(service, row, seconds, may_refuse=True, ranges=choose_ranges(row), chunked=workload.client == CHUNKED)
         return dataclasses.replace(sample, rate=max(0, sample.rate - sample.refused / seconds * row.unit[1]))
 
-    def run_transfers(self, service: Service, row: Row, seconds: int, transfer: Callable[[Service, str], None]) -> Sample:
+    def transfer(self, service: Service, workload: Workload, path: str) -> None:
+        row = workload.row
+        if row.method == "GET":
+            self.transfers.get(service, path, row.size)
+        elif row.part_bytes:
+            self.transfers.put_parts(service, path, row.part_bytes, row.size // row.part_bytes, row.headers)
+        elif workload.client == CHUNKED:
+            self.transfers.put_signed_parts(service, path)
+        else:
+            self.transfers.put(service, path, row.size, row.headers)
+
+    def run_transfers(self, service: Service, workload: Workload, seconds: int) -> Sample:
         """Completes all transfers that have started. wrk would drop them, although they can be most of a short run."""
+        row = workload.keys
         paths, numbers = [path for path, _ in self.load.targets(row)], itertools.count()
         latencies: list[float] = []
         errors: list[Exception] = []
@@ -96,7 +111,8 @@ class Clients:
             while (start := time.monotonic()) < begin + seconds:
                 number = next(numbers)
                 try:
-                    transfer(dataclasses.replace(service, urls=[service.urls[number % len(service.urls)]]), paths[number % len(paths)])
+                    machine = dataclasses.replace(service, urls=[service.urls[number % len(service.urls)]])
+                    self.transfer(machine, workload, paths[number % len(paths)])
                     latencies.append(time.monotonic() - start)
                 except TRANSFER_ERRORS as error:
                     errors.append(error)

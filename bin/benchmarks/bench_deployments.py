@@ -5,27 +5,40 @@ docs/development/benchmarks.md describes the method.
 
 from __future__ import annotations
 
+import base64
 import contextlib
 import dataclasses
 import os
 import shutil
+import subprocess
 import sys
 import tempfile
 from dataclasses import dataclass
 from typing import Any
 
-from bench_clients import Clients
-from bench_load import KIB, ROOT, Row
+from bench_clients import Clients, is_transfer
+from bench_load import KIB, MIB, ROOT, Row
 from bench_options import Options, select, select_peers
 from bench_peers import SINGLE_ROWS, Comparison, Rows
 from bench_processes import NAMESPACE_ADDRESS, Processes, Service, network_namespace, wait_until
 from bench_servers import BASELINE, CLUSTER_SIZE, FLARE, MINIO, PEERS, Servers, await_responses
 from bench_tls import create_certificate
-from bench_transfers import OBJECT_BYTES
 
 ROWS = {name: SINGLE_ROWS[name][0] for name in ("put-64m", "get-64m", "put-1m", "get-1m", "put-16k", "get-16k")}
 ROWS["get-ranges"] = dataclasses.replace(ROWS["get-64m"], connections=16, range_bytes=256 * KIB)
+# These rows run only in the deployments that have a goal for them.
+MORE_ROWS = {
+    "put-200m": Row("PUT", 200 * MIB, 1, 4),
+    "put-5m": Row("PUT", 5 * MIB, 4, 40),
+    "get-5m": Row("GET", 5 * MIB, 4, 40),
+    "put-parts": Row("PUT", 40 * MIB, 4, 8, part_bytes=8 * MIB),
+    "put-encrypted": Row("PUT", 12 * MIB, 4, 16, encrypted=True),
+    "get-encrypted": Row("GET", 12 * MIB, 4, 16, encrypted=True),
+}
+ALL_ROWS = ROWS | MORE_ROWS
 WARM_UP_SECONDS = 70
+# The machines share one device, so this is the total of three links with 500 Mbit/s each.
+LIMITED_LINKS = ("ip link set lo mtu 1500", "tc qdisc add dev lo root tbf rate 1500mbit burst 256k latency 20ms")
 DATA_SHARDS, PARITY_SHARDS, VOTERS = 4, 2, 5
 S3_PORT, ADMIN_PORT = 8000, 8001
 # Flare counts all loopback addresses as one machine, so a cluster uses these addresses in a network namespace.
@@ -43,13 +56,14 @@ class Deployment:
     disks_per_machine: int = 2
     flare_arguments: tuple[str, ...] = ()
     https: bool = False
+    network_commands: tuple[str, ...] = ()
 
     def build_rows(self, names: list[str]) -> Rows:
-        return {name: (self.spread_connections(ROWS[name]), self.goals.get(name)) for name in names}
+        return {name: (self.spread_connections(ALL_ROWS[name]), self.goals.get(name)) for name in names if name in ROWS | self.goals}
 
     def spread_connections(self, row: Row) -> Row:
         """Rounds the connections of a row that uses wrk, which opens the same number to each machine."""
-        if row.size == OBJECT_BYTES and not row.range_bytes:
+        if is_transfer(row):
             return row
         return dataclasses.replace(row, connections=round(row.connections / self.machines) * self.machines)
 
@@ -58,7 +72,7 @@ DEPLOYMENTS = {
     "one-disk": Deployment(
         "one disk", dict.fromkeys(("put-64m", "get-64m", "get-1m", "put-16k", "get-ranges"), 1.1), machines=1, disks_per_machine=1
     ),
-    "six-disks": Deployment("six disks", {"put-64m": 1.1, "get-64m": 1.1}, machines=1, disks_per_machine=6),
+    "six-disks": Deployment("six disks", dict.fromkeys(("put-64m", "get-64m", *MORE_ROWS), 1.2), machines=1, disks_per_machine=6),
     "cluster-default": Deployment("cluster, TLS only between Flare's nodes", dict.fromkeys(ROWS.keys() - {"get-16k"}, 0.8)),
     "cluster-plain": Deployment(
         "cluster, no TLS",
@@ -66,6 +80,7 @@ DEPLOYMENTS = {
         flare_arguments=("-Dflare.nodes-tls.auto=false", "-Dflare.raft.insecure=true"),
     ),
     "cluster-https": Deployment("cluster, TLS everywhere", dict.fromkeys(ROWS.keys() - {"get-16k"}, 1.0), https=True),
+    "cluster-limited": Deployment("cluster with limited links, TLS only between Flare's nodes", {}, network_commands=LIMITED_LINKS),
 }
 
 
@@ -74,20 +89,24 @@ def select_deployments(options: Options) -> tuple[list[Deployment], list[str], l
     deployments = [DEPLOYMENTS[name] for name in select("--deployments", options.deployments, DEPLOYMENTS)]
     if any(deployment.https for deployment in deployments) and not shutil.which("openssl"):
         raise SystemExit("bench: cluster-https needs openssl. Install it, or select other deployments with --deployments.")
-    return deployments, select("--rows", options.rows, ROWS), [PEERS[peer] for peer in select_peers(options, ("minio",))]
+    return deployments, select("--rows", options.rows, ALL_ROWS), [PEERS[peer] for peer in select_peers(options, ("minio",))]
 
 
 def compare_deployments(work: str, table: Any, bench: Any, options: Options) -> None:
     deployments, row_names, peers = select_deployments(options)
     # The clusters run first, so that a missing permission for the namespace ends the run at once.
     for deployment in sorted(deployments, key=lambda deployment: -deployment.machines):
+        if not (rows := deployment.build_rows(row_names)):
+            continue
         print(f"bench: {deployment.title}", file=sys.stderr, flush=True)
         with Processes(tempfile.mkdtemp(dir=work)) as processes:
             clients, servers = Clients(processes.work, bench, options), Servers(processes, bench, options, peers)
             with network_namespace(ALL_HOSTS) if deployment.machines > 1 else contextlib.nullcontext():
+                for command in deployment.network_commands:
+                    subprocess.run(command.split(), check=True)
                 comparison = Comparison(bench, options, clients, DeploymentServers(servers, deployment).start())
                 table.fact(f"== {deployment.title} ==", "")
-                comparison.measure(table, deployment.build_rows(row_names), WARM_UP_SECONDS)
+                comparison.measure(table, rows, WARM_UP_SECONDS)
                 comparison.report_memory(table)
 
 
@@ -105,7 +124,7 @@ class DeploymentServers:
         return [self.start_flare(name) for name in self.servers.launchers] + peers
 
     def start_minio(self) -> Service:
-        environment = {"MINIO_BROWSER": "off"}
+        environment = {"MINIO_BROWSER": "off", "MINIO_KMS_SECRET_KEY": "bench:" + base64.b64encode(os.urandom(32)).decode()}
         if self.deployment.disks_per_machine > 1:
             environment["MINIO_STORAGE_CLASS_STANDARD"] = f"EC:{PARITY_SHARDS}"
         if self.deployment.machines == 1:

@@ -40,6 +40,7 @@ class Row:
     encrypted: bool = False
     prefix: str = ""
     range_bytes: int = 0
+    part_bytes: int = 0
 
     @property
     def headers(self) -> dict[str, str]:
@@ -52,6 +53,8 @@ class Row:
         if self.range_bytes:
             return f"GET ranges of {self.range_bytes // KIB} KiB, {self.connections} connections"
         size = f"{self.size // MIB} MiB" if self.size >= MIB else f"{self.size // KIB} KiB"
+        size += f" in parts of {self.part_bytes // MIB} MiB" if self.part_bytes else ""
+        size += " with SSE-S3" if self.encrypted else ""
         return f"{self.method} {size}, {self.connections} connection" + ("s" if self.connections > 1 else "")
 
     @property

@@ -32,7 +32,7 @@ class Options:
 def add_arguments(parser: argparse.ArgumentParser, home: str) -> None:
     group = parser.add_argument_group("options of the groups that compare servers (docs/development/benchmarks.md)")
     group.add_argument("--rows", help="such as put-64m,get-16k; put selects all rows that start with put (default: all)")
-    group.add_argument("--deployments", help="of one-disk, six-disks, cluster-default, cluster-plain and cluster-https (default: all)")
+    group.add_argument("--deployments", help="of one-disk, six-disks and cluster-default, -plain, -https and -limited (default: all)")
     group.add_argument("--peers", help="such as minio,garage, or none (default: all)")
     group.add_argument("--clients", help="of plain, chunked and warp; not for erasure (default: all, but warp only if WARP is set)")
     group.add_argument(

@@ -49,10 +49,10 @@ class Transfers:
             errors = [error for error in pool.map(attempt, paths) if error]
         return (len(paths) - len(errors)) * OBJECT_BYTES / MIB / (time.monotonic() - begin), errors
 
-    def put(self, server: Any, path: str) -> None:
+    def put(self, server: Any, path: str, size: int = OBJECT_BYTES, headers: dict[str, str] | None = None) -> None:
+        body = (self.content[random.randrange(MAX_OFFSET) :][: min(OBJECT_BYTES, size - sent)] for sent in range(0, size, OBJECT_BYTES))
         with Connection(server) as connection:
-            offset = random.randrange(MAX_OFFSET)
-            connection.send_signed("PUT", path, "", self.content[offset : offset + OBJECT_BYTES]).read()
+            connection.exchange("PUT", path, body, sign(server, "PUT", (path, ""), headers or {}) | {"content-length": str(size)}).read()
 
     def put_parts(self, server: Any, path: str, part_bytes: int, parts: int, headers: dict[str, str]) -> None:
         with Connection(server) as connection:
@@ -82,14 +82,14 @@ class Transfers:
         with Connection(server) as connection:
             connection.complete_upload(path, upload, etags)
 
-    def get(self, server: Any, path: str) -> None:
+    def get(self, server: Any, path: str, size: int = OBJECT_BYTES) -> None:
         buffer, received = bytearray(MIB), 0
         with Connection(server) as connection:
             response = connection.send_signed("GET", path, "", None)
             while count := response.readinto(buffer):
                 received += count
-        if received != OBJECT_BYTES:
-            raise RequestFailed(f"received {received} of {OBJECT_BYTES} bytes")
+        if received != size:
+            raise RequestFailed(f"received {received} of {size} bytes")
 
 
 class Connection(UrlConnection):
