@@ -2,6 +2,7 @@ package flare.chunk;
 
 import flare.model.ByteRange;
 import flare.util.FlowStage;
+import flare.util.memory.BufferPool;
 import org.apache.pekko.stream.Attributes;
 import org.apache.pekko.stream.stage.AbstractInHandler;
 import org.apache.pekko.stream.stage.AbstractOutHandler;
@@ -96,9 +97,13 @@ public final class BlockVerifier extends FlowStage<ByteString, ByteString> {
                 unchecked = unchecked.concat(bytes);
                 return ByteString.emptyByteString();
             }
+            boolean isAligned = checked == bytes.size();
             ByteString good =
-                    unchecked.isEmpty() && checked == bytes.size() ? bytes : unchecked.concat(bytes.take(checked));
-            unchecked = checked == bytes.size() ? ByteString.emptyByteString() : bytes.drop(checked);
+                    BufferPool.concat(unchecked, isAligned ? bytes : BufferPool.replace(bytes, bytes.take(checked)));
+            // Copy the start of the next block, because the reader of the verified bytes may release their array.
+            unchecked = isAligned
+                    ? ByteString.emptyByteString()
+                    : ByteString.fromArrayUnsafe(bytes.drop(checked).toArray());
             ByteString wantedPart = trim(good);
             released += good.size();
             return wantedPart;

@@ -5,12 +5,15 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import flare.model.ByteRange;
 import flare.testing.Seed;
+import flare.util.memory.BufferPool;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.stream.javadsl.Source;
@@ -110,6 +113,39 @@ class BlockVerifierTest {
                     .isLessThanOrEqualTo(Math.max(0, flipped / BlockCrcs.BLOCK_BYTES * BlockCrcs.BLOCK_BYTES - from));
             assertThat(run.released()).isEqualTo(Arrays.copyOfRange(chunk, from, from + run.released().length));
         }
+    }
+
+    /** Tests run with assertions, so the pool overwrites each array that is released. */
+    @Test
+    void letsTheReaderReleaseArraysThatEndWithinABlock() throws Exception {
+        int pieceBytes = 144 * 1024;
+        byte[] chunk = BlockCrcsTest.randomBytes(new Random(5), 4 * pieceBytes);
+        BlockVerifier verifier = BlockVerifier.of(
+                BlockCrcsTest.table(chunk),
+                chunk.length,
+                BlockCrcsTest.crc(chunk, 0, chunk.length),
+                new ByteRange(0, chunk.length));
+        List<byte[]> arrays = Stream.of(0, 1, 2, 3)
+                .map(piece -> Arrays.copyOfRange(chunk, piece * pieceBytes, (piece + 1) * pieceBytes))
+                .toList();
+        ByteBuffer read = ByteBuffer.allocate(chunk.length);
+
+        Source.from(arrays)
+                .map(BufferPool::track)
+                .via(verifier)
+                .runForeach(
+                        piece -> {
+                            piece.copyToBuffer(read);
+                            BufferPool.release(piece);
+                        },
+                        system)
+                .toCompletableFuture()
+                .get(10, TimeUnit.SECONDS);
+
+        assertThat(read.array()).isEqualTo(chunk);
+        // A collision in the pool's table may keep an array from being released.
+        assertThat(arrays.stream().filter(array -> array[0] == array[1] && array[0] == array[pieceBytes - 1]))
+                .hasSizeGreaterThanOrEqualTo(2);
     }
 
     @Test

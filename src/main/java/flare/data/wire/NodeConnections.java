@@ -2,6 +2,7 @@ package flare.data.wire;
 
 import flare.config.DataSettings;
 import flare.data.DataNodeException;
+import flare.http.socket.BodyCollector;
 import flare.http.socket.Connector;
 import flare.http.socket.SocketConnection;
 import flare.http.tls.NodeCertificate;
@@ -133,7 +134,8 @@ final class NodeConnections implements NodeConnection.Owner {
                 .copy()
                 .completeOnTimeout(
                         InetSocketAddress.createUnresolved(url.getHost(), 0), timeout.toMillis(), TimeUnit.MILLISECONDS)
-                .thenCompose(address -> Connector.connect(address, timeout, WRITE_TIMEOUT));
+                .thenCompose(address -> Connector.connect(address, timeout, WRITE_TIMEOUT))
+                .thenApply(connected -> tls.isPresent() ? connected.forTls() : connected);
         return new NodeConnection(system, socket, http, stallTimeout, this);
     }
 
@@ -156,7 +158,8 @@ final class NodeConnections implements NodeConnection.Owner {
                 .withClientConnectionSettings(settings.withTransport(new OpenTransport(tls.map(certificate ->
                                 TlsStage.client(certificate.clientEngine(url.getHost(), url.getPort()), stallTimeout)
                                         .join(tcp))
-                        .orElse(tcp))))
+                        .orElse(tcp)
+                        .via(new BodyCollector(new ChunkResponses())))))
                 .http();
     }
 

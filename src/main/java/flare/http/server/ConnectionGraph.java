@@ -1,6 +1,7 @@
 package flare.http.server;
 
 import flare.http.server.HttpServer.Port;
+import flare.http.socket.BodyCollector;
 import flare.http.socket.SocketConnection;
 import flare.http.tls.PortTls;
 import flare.http.tls.TlsStage;
@@ -28,7 +29,7 @@ import org.apache.pekko.util.ByteString;
  * The stream of one connection of an {@link HttpServer}:
  *
  * <pre>
- *   handler ◄─► Http.serverLayer ◄─► IdleTimeout ◄─► RequestGuard ◄─► (TlsStage) ◄─► kill switch ◄─► socket
+ *   handler ◄─► Http.serverLayer ◄─► IdleTimeout ◄─► BodyCollector, RequestGuard ◄─► (TlsStage) ◄─► kill switch ◄─► socket
  * </pre>
  */
 final class ConnectionGraph {
@@ -63,10 +64,11 @@ final class ConnectionGraph {
                                                 : sent;
                                     });
                         }));
+        SocketConnection socket = port.tls().isPresent() ? connection.forTls() : connection;
         IdleTimeout idle = new IdleTimeout(port.limits().idleTimeout(), connection, sequencer::isSending);
         return port.http()
                 .atop(BidiFlow.fromGraph(idle).atop(layers(port, guard, connection, opened, engine)))
-                .join(connection.flow().watchTermination(Keep.right()), Keep.right())
+                .join(socket.flow().watchTermination(Keep.right()), Keep.right())
                 .join(responses);
     }
 
@@ -85,11 +87,13 @@ final class ConnectionGraph {
         // Both directions need the kill switch, because either one may already have completed.
         Flow<ByteString, ByteString, NotUsed> outbound =
                 opened.outbound().via(port.killSwitch().flow());
+        Flow<ByteString, ByteString, NotUsed> guarded =
+                Flow.fromGraph(guard).via(new BodyCollector(_ -> guard.announcedBytes()));
         return port.tls().isPresent()
-                ? guarded(guard)
+                ? BidiFlow.fromFlows(Flow.of(ByteString.class), guarded)
                         .atop(BidiFlow.fromGraph(tls(port.tls().get(), port, connection.remoteAddress(), engine)))
                         .atop(BidiFlow.fromFlows(outbound, inbound))
-                : BidiFlow.fromFlows(outbound, inbound.via(guard));
+                : BidiFlow.fromFlows(outbound, inbound.via(guarded));
     }
 
     /** @param inUse receives the connection's SSLEngine, and is cleared if the client uses plain HTTP */
@@ -106,10 +110,5 @@ final class ConnectionGraph {
                         HttpServer.TLS_VERSION, tls.getSession().getProtocol().replace("TLSv", "")))
                 .orElse(request)
                 .addAttribute(HttpServer.SECURE, engine.isPresent());
-    }
-
-    private static BidiFlow<ByteString, ByteString, ByteString, ByteString, NotUsed> guarded(RequestGuard guard) {
-        return BidiFlow.fromFlows(
-                Flow.of(ByteString.class), Flow.of(ByteString.class).via(guard));
     }
 }

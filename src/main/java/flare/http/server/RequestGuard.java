@@ -40,6 +40,8 @@ public final class RequestGuard extends FlowStage<ByteString, ByteString> {
     private final Duration headTimeout;
     private final Optional<String> overload;
 
+    private long announcedBytes;
+
     /**
      * @param drain signals a graceful shutdown, after which no further request is passed on
      * @param headTimeout the time allowed from the first to the last byte of a request head
@@ -54,6 +56,14 @@ public final class RequestGuard extends FlowStage<ByteString, ByteString> {
     /** Returns true if the connection's first request will be rejected. */
     boolean isOverloaded() {
         return overload.isPresent();
+    }
+
+    /**
+     * Returns the number of bytes that the client will send after the last element without waiting for a response. Only
+     * a stage that is fused with this one may call it.
+     */
+    long announcedBytes() {
+        return announcedBytes;
     }
 
     @Override
@@ -74,6 +84,9 @@ public final class RequestGuard extends FlowStage<ByteString, ByteString> {
         private ByteString checked = ByteString.emptyByteString();
         private int headScanned;
         private long bodyLeft;
+        /** True from a head with Expect until the first byte of its body. */
+        private boolean clientWaits;
+
         private ChunkScanner chunks = new ChunkScanner();
         private boolean draining;
         private boolean hadEmptyLine;
@@ -176,6 +189,7 @@ public final class RequestGuard extends FlowStage<ByteString, ByteString> {
             headScanned = 0;
             hadEmptyLine = false;
             bodyLeft = head.length();
+            clientWaits = head.expects();
             mode = head.last() ? Mode.IGNORING : head.chunked() ? Mode.CHUNKS : bodyLeft > 0 ? Mode.BODY : Mode.HEAD;
             chunks = new ChunkScanner();
             return true;
@@ -190,6 +204,7 @@ public final class RequestGuard extends FlowStage<ByteString, ByteString> {
             checked = checked.concat(unread.take(take));
             unread = unread.drop(take);
             bodyLeft -= take;
+            clientWaits = false;
             mode = bodyLeft == 0 ? Mode.HEAD : Mode.BODY;
             return true;
         }
@@ -229,6 +244,7 @@ public final class RequestGuard extends FlowStage<ByteString, ByteString> {
         /** Pushes the validated bytes or pulls more input. Ends the input if a body had invalid framing. */
         private void pushOrPull() {
             if (!checked.isEmpty() && isAvailable(out)) {
+                announcedBytes = mode == Mode.BODY && !clientWaits ? bodyLeft : 0;
                 push(out, checked);
                 checked = ByteString.emptyByteString();
             }

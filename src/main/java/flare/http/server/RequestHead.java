@@ -19,6 +19,7 @@ import org.apache.pekko.util.ByteString;
  * @param unimplemented true if the request is valid HTTP but uses an unsupported transfer coding
  * @param length the Content-Length, or 0 if there is none
  * @param last true for a PUT or POST without a declared length, after which no further request may be parsed
+ * @param expects true if the client may wait for an interim response before it sends the body
  * @param annotated the head to pass on, with the guard headers added and forged ones removed
  */
 record RequestHead(
@@ -27,6 +28,7 @@ record RequestHead(
         long length,
         boolean chunked,
         boolean last,
+        boolean expects,
         String annotated) {
 
     /** The maximum size of the request line and headers. Pekko's parser applies its own, lower limits. */
@@ -76,7 +78,7 @@ record RequestHead(
             String line = inUtf8(head.substring(start, end));
             Optional<String> violation = fields.read(line);
             if (violation.isPresent()) {
-                return new RequestHead(violation, fields.otherCoding, 0, false, false, "");
+                return new RequestHead(violation, fields.otherCoding, 0, false, false, false, "");
             }
             if (!fields.isInternal) {
                 others.append(line).append("\r\n");
@@ -91,13 +93,14 @@ record RequestHead(
                     0,
                     false,
                     false,
+                    false,
                     "");
         }
         long length = fields.length == null ? 0 : Long.parseLong(fields.length);
         boolean last = fields.isWithoutLength() && (head.startsWith("PUT ") || head.startsWith("POST "));
         String annotated = annotateRequestLine(head.substring(0, firstLineEnd + 2)) + fields.annotations()
                 + (last ? "Connection: close\r\n" : "") + others + "\r\n";
-        return new RequestHead(Optional.empty(), false, length, fields.chunked, last, annotated);
+        return new RequestHead(Optional.empty(), false, length, fields.chunked, last, fields.expects, annotated);
     }
 
     /** Encodes each stray '%' in the query, which Pekko's parser would reject, and reports it in a header. */
@@ -146,6 +149,7 @@ record RequestHead(
         private @org.jspecify.annotations.Nullable String contentEncoding;
         private boolean chunked;
         private boolean otherCoding;
+        private boolean expects;
         /** True if the last line read is one of the internal guard headers. */
         private boolean isInternal;
 
@@ -160,6 +164,7 @@ record RequestHead(
             String value = line.substring(colon + 1).strip();
             String name = line.substring(0, colon).toLowerCase(Locale.ROOT);
             isInternal = GuardHeaders.OWN_HEADERS.contains(name);
+            expects |= name.equals("expect");
             return switch (name) {
                 case "content-length" -> contentLength(value);
                 case "transfer-encoding" -> transferEncoding(value);

@@ -46,6 +46,7 @@ public final class SocketConnection {
     private boolean awaited;
 
     private volatile boolean writeBlocked;
+    private volatile boolean carriesTls;
 
     sealed interface Event {}
 
@@ -85,6 +86,12 @@ public final class SocketConnection {
      */
     public Flow<ByteString, ByteString, NotUsed> flow() {
         return Flow.fromGraph(new SocketStage(this, writeTimeout)).detach();
+    }
+
+    /** Lets reads of any length use pooled arrays. Pekko's parser would copy such elements, but TLS does not. */
+    public SocketConnection forTls() {
+        carriesTls = true;
+        return this;
     }
 
     /** Registers the stream's callback, which is called on the selector thread. */
@@ -190,7 +197,8 @@ public final class SocketConnection {
                 return count < 0 ? Signal.ENDED : null;
             }
             hold(count);
-            return new Received(BufferPool.copyOf(buffer.flip()));
+            buffer.flip();
+            return new Received(carriesTls ? BufferPool.paddedCopyOf(buffer) : BufferPool.copyOf(buffer));
         } catch (IOException e) {
             return new Failed(e);
         }

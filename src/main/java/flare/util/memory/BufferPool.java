@@ -103,6 +103,16 @@ public final class BufferPool {
         return track(array, ByteString.fromArrayUnsafe(array, 0, length));
     }
 
+    /** Copies elements of the given total length to a tracked, compact one, and releases them. */
+    public static ByteString join(List<ByteString> elements, int length) {
+        ByteBuffer joined = ByteBuffer.wrap(take(length));
+        for (ByteString element : elements) {
+            element.copyToBuffer(joined);
+            release(element);
+        }
+        return track(joined.array());
+    }
+
     /** Moves an element's arrays to {@code successor}, which must contain all of its bytes that are still needed. */
     public static ByteString replace(ByteString element, ByteString successor) {
         return track(untrack(element), successor);

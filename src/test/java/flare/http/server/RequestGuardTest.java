@@ -65,6 +65,27 @@ final class RequestGuardTest {
         assertThat(allocated).isBetween((long) heads.length(), 200_000_000L);
     }
 
+    @Test
+    void announcesTheRestOfABodyUnlessTheClientWaitsForAResponse() throws Exception {
+        String head = "PUT /k HTTP/1.1\r\nHost: x\r\nContent-Length: 10\r\n";
+
+        assertThat(announcedAfter(head + "\r\n123", "4567890", GET)).containsExactly(7L, 0L, 0L);
+        assertThat(announcedAfter(head + "EXPECT: 100-continue\r\n\r\n", "123")).containsExactly(0L, 7L);
+        assertThat(announcedAfter(head.replace("Content-Length: 10", "Transfer-Encoding: chunked") + "\r\n5\r\n12"))
+                .containsExactly(0L);
+    }
+
+    private List<Long> announcedAfter(String... sent) throws Exception {
+        RequestGuard guard = new RequestGuard(drain, LIMIT, Optional.empty());
+        return Source.from(List.of(sent))
+                .map(ByteString::fromString)
+                .via(guard)
+                .map(_ -> guard.announcedBytes())
+                .runWith(Sink.seq(), KIT.system())
+                .toCompletableFuture()
+                .get(10, TimeUnit.SECONDS);
+    }
+
     private static Map<Long, Long> allocatedByThread() {
         var threads = (com.sun.management.ThreadMXBean) java.lang.management.ManagementFactory.getThreadMXBean();
         return Arrays.stream(threads.getAllThreadIds())
