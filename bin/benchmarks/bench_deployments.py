@@ -94,8 +94,8 @@ def select_deployments(options: Options) -> tuple[list[Deployment], list[str], l
 
 def compare_deployments(work: str, table: Any, bench: Any, options: Options) -> None:
     deployments, row_names, peers = select_deployments(options)
-    # The clusters run first, so that a missing permission for the namespace ends the run at once.
-    for deployment in sorted(deployments, key=lambda deployment: -deployment.machines):
+    # The clusters run first, so that a missing permission for the namespace or its limit ends the run at once.
+    for deployment in sorted(deployments, key=lambda deployment: (not deployment.network_commands, -deployment.machines)):
         if not (rows := deployment.build_rows(row_names)):
             continue
         print(f"bench: {deployment.title}", file=sys.stderr, flush=True)

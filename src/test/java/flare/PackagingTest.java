@@ -94,6 +94,7 @@ class PackagingTest {
 
         assertThat(run("bin/flare", "server").contains("-XX:+UseTransparentHugePages"))
                 .isEqualTo(used);
+        assertThat(run("bin/flare", "server", "-XX:+UseLargePages")).doesNotContain("TransparentHugePages");
     }
 
     @ParameterizedTest

@@ -42,12 +42,13 @@ final class NodeProcess {
             "-XX:InitiatingHeapOccupancyPercent=60",
             "-Xms32m");
 
-    /** The launcher's options for class data sharing and native libraries. They depend on the installation. */
+    /** The launcher's options for class data sharing, huge pages and native libraries. They depend on the installation. */
     private static final List<String> INHERITED_PREFIXES = List.of(
             "-XX:SharedArchiveFile=",
             "-XX:AOTCache=",
             "-XX:+UnlockDiagnosticVMOptions",
             "-XX:ArchiveRelocationMode=",
+            "-XX:+UseTransparentHugePages",
             "-XX:GCLockerRetryAllocationCount=",
             "-Xlog:cds",
             "-Xlog:aot",

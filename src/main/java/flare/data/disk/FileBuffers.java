@@ -1,6 +1,5 @@
 package flare.data.disk;
 
-import flare.util.memory.NativeBudget;
 import java.lang.foreign.Arena;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -22,10 +21,12 @@ public final class FileBuffers {
     /** Enough for the largest shard with its header and checksums. */
     public static final int BUFFER_BYTES = 4 * 1024 * 1024 + Disk.BLOCK_BYTES;
 
-    /** The buffers are in {@link HugePages}, so other systems than Linux have none. */
+    private static final int MAX_BUFFERS = 32;
+
+    /** The buffers are in {@link HugePages}, so only Linux has them. */
     public static final FileBuffers OF_PROCESS = new FileBuffers(
             "Linux".equals(System.getProperty("os.name"))
-                    ? (int) (NativeBudget.scale(32L * BUFFER_BYTES) / BUFFER_BYTES)
+                    ? limitFor(Runtime.getRuntime().maxMemory())
                     : 0,
             Duration.ofSeconds(15));
 
@@ -42,6 +43,11 @@ public final class FileBuffers {
     public FileBuffers(int limit, Duration idleTime) {
         this.limit = limit;
         this.idleTime = idleTime;
+    }
+
+    /** A small heap means a small container, which needs the rest of its memory for the JVM and RocksDB. */
+    static int limitFor(long heapBytes) {
+        return Math.clamp(((heapBytes >> 20) - 256) / 16, 0, MAX_BUFFERS);
     }
 
     /** A buffer that is aligned for direct I/O. Its user must release it exactly once. */

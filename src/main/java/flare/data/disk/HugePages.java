@@ -24,6 +24,7 @@ final class HugePages {
     private static final int MAP_PRIVATE_ANONYMOUS = 0x22;
     private static final long MAP_FAILED = -1;
     private static final int MADV_HUGEPAGE = 14;
+    private static final int MADV_NOHUGEPAGE = 15;
 
     private static final MethodHandle MMAP = function(
             "mmap", FunctionDescriptor.of(ADDRESS, ADDRESS, JAVA_LONG, JAVA_INT, JAVA_INT, JAVA_INT, JAVA_LONG));
@@ -46,6 +47,8 @@ final class HugePages {
         }
         MemorySegment aligned = start.reinterpret(length, arena, mapping -> call(MUNMAP, mapping, length))
                 .asSlice(Math.floorMod(-start.address(), PAGE_BYTES), bytes);
+        // Some systems use huge pages by default, which would round the end up to a whole one.
+        call(MADVISE, start, length, MADV_NOHUGEPAGE);
         call(MADVISE, aligned, bytes - bytes % PAGE_BYTES, MADV_HUGEPAGE);
         return Optional.of(aligned);
     }

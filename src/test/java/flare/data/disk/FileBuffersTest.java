@@ -31,6 +31,14 @@ class FileBuffersTest {
     }
 
     @Test
+    void leavesTheMemoryOfASmallContainerToTheJvm() {
+        assertThat(FileBuffers.limitFor(128 << 20)).isZero();
+        assertThat(FileBuffers.limitFor(256 << 20)).isZero();
+        assertThat(FileBuffers.limitFor(512 << 20)).isEqualTo(16);
+        assertThat(FileBuffers.limitFor(Long.MAX_VALUE)).isEqualTo(32);
+    }
+
+    @Test
     void freesOnlyTheUnusedBuffers() {
         FileBuffers buffers = new FileBuffers(2, Duration.ofMillis(10));
         FileBuffers.Buffer used = buffers.tryTake().orElseThrow();

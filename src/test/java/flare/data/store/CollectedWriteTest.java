@@ -103,13 +103,13 @@ class CollectedWriteTest {
 
     @Test
     void releasesTheBufferIfTheStreamFails() {
-        Source<ByteString, ?> body =
-                source(SHARD, 70_001).take(20).concatLazy(Source.failed(new IllegalStateException("disconnected")));
+        Source<ByteString, ?> body = source(SHARD, 70_001).take(20).concatLazy(Source.lazySingle(() -> {
+            throw new IllegalStateException("disconnected");
+        }));
 
         assertThatThrownBy(() -> write("file", body, WriteSpec.upload(SHARD_BYTES)))
                 .hasMessage("disconnected");
-        assertThat(directory).isEmptyDirectory();
-        assertThat(buffers.tryTake()).isPresent();
+        assertLeftNothing();
     }
 
     private void assertLeftNothing() {
