@@ -47,7 +47,7 @@ public final class FileBuffers {
 
     /** A small heap means a small container, which needs the rest of its memory for the JVM and RocksDB. */
     static int limitFor(long heapBytes) {
-        return Math.clamp(((heapBytes >> 20) - 256) / 16, 0, MAX_BUFFERS);
+        return Math.clamp(((heapBytes >> 20) - 208) / 16, 0, MAX_BUFFERS);
     }
 
     /** A buffer that is aligned for direct I/O. Its user must release it exactly once. */
@@ -77,6 +77,7 @@ public final class FileBuffers {
     }
 
     /** Returns an empty buffer, unless all of them are in use. */
+    @SuppressWarnings("MustBeClosedChecker") // The sweep closes the arena. One without memory needs no closing.
     public synchronized Optional<Buffer> tryTake() {
         if (!idle.isEmpty() || allocated == limit) {
             return Optional.ofNullable(idle.pollFirst());

@@ -33,8 +33,8 @@ class FileBuffersTest {
     @Test
     void leavesTheMemoryOfASmallContainerToTheJvm() {
         assertThat(FileBuffers.limitFor(128 << 20)).isZero();
-        assertThat(FileBuffers.limitFor(256 << 20)).isZero();
-        assertThat(FileBuffers.limitFor(512 << 20)).isEqualTo(16);
+        assertThat(FileBuffers.limitFor(256 << 20)).isEqualTo(3);
+        assertThat(FileBuffers.limitFor(768 << 20)).isEqualTo(32);
         assertThat(FileBuffers.limitFor(Long.MAX_VALUE)).isEqualTo(32);
     }
 
