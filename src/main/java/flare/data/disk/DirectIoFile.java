@@ -10,8 +10,9 @@ import java.util.function.LongSupplier;
  * A new file that writes whole blocks with direct I/O and the remainder through the page cache. No block is written
  * both ways, and one fsync covers both kinds of write.
  *
- * <p>Each direct write waits for the disk, whereas the page cache batches writes. The cache is therefore faster on
- * network, rotating or busy disks. After several slow direct writes, the rest of the file goes through the cache.
+ * <p>Each direct write waits for the disk, whereas the page cache batches writes. For many short writes, the cache is
+ * therefore faster on network, rotating or busy disks.
+ * After several slow direct writes, the rest of the file goes through the cache.
  */
 final class DirectIoFile implements Disk.DiskFile {
 

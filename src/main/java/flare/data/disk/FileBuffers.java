@@ -12,8 +12,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A limited pool of buffers that each hold a whole file, so that it can be stored with one direct write (decision 0039).
- * Buffers that stay unused are freed. They do not count against the JVM's limit on direct memory, which the sockets
+ * A bounded pool of native buffers for storing a whole chunk file with one direct write (decision 0039).
+ * Idle buffers are freed. Buffers do not count against the JVM's limit on direct memory, which the sockets
  * depend on. Thread-safe.
  */
 public final class FileBuffers {
@@ -23,7 +23,7 @@ public final class FileBuffers {
 
     private static final int MAX_BUFFERS = 32;
 
-    /** The buffers are in {@link HugePages}, so only Linux has them. */
+    /** The shared pool. Its limit is zero on systems other than Linux, because {@link HugePages} requires Linux. */
     public static final FileBuffers OF_PROCESS = new FileBuffers(
             "Linux".equals(System.getProperty("os.name"))
                     ? limitFor(Runtime.getRuntime().maxMemory())
@@ -45,7 +45,7 @@ public final class FileBuffers {
         this.idleTime = idleTime;
     }
 
-    /** A small heap means a small container, which needs the rest of its memory for the JVM and RocksDB. */
+    /** Scales the pool with the heap, because a small container has little memory to spare outside it. */
     static int limitFor(long heapBytes) {
         return Math.clamp(((heapBytes >> 20) - 208) / 16, 0, MAX_BUFFERS);
     }
@@ -77,7 +77,7 @@ public final class FileBuffers {
     }
 
     /** Returns an empty buffer, unless all of them are in use. */
-    @SuppressWarnings("MustBeClosedChecker") // The sweep closes the arena. One without memory needs no closing.
+    @SuppressWarnings("MustBeClosedChecker") // sweep() closes the arena. If allocation fails, it owns nothing.
     public synchronized Optional<Buffer> tryTake() {
         if (!idle.isEmpty() || allocated == limit) {
             return Optional.ofNullable(idle.pollFirst());
@@ -113,7 +113,7 @@ public final class FileBuffers {
             isSweepScheduled = false;
             scheduleSweep();
         }
-        // Closing an arena waits for all threads of the JVM, so it must not hold the lock.
+        // Close outside the lock, because closing a shared arena requires a handshake with every thread.
         unused.forEach(buffer -> buffer.arena.close());
     }
 }

@@ -35,8 +35,8 @@ final class HugePages {
     private HugePages() {}
 
     /**
-     * Returns memory that is freed with the arena, or empty if the kernel refuses. The part after the last whole huge
-     * page has small pages, and so does all of it if the kernel has no huge ones.
+     * Returns memory that is freed with the arena, or empty if {@code mmap} fails. The kernel uses normal pages for any
+     * remainder below 2 MiB, and for the whole range if no huge page is available.
      */
     static Optional<MemorySegment> allocate(long bytes, Arena arena) {
         long length = bytes + PAGE_BYTES;
@@ -47,7 +47,7 @@ final class HugePages {
         }
         MemorySegment aligned = start.reinterpret(length, arena, mapping -> call(MUNMAP, mapping, length))
                 .asSlice(Math.floorMod(-start.address(), PAGE_BYTES), bytes);
-        // Some systems use huge pages by default, which would round the end up to a whole one.
+        // If huge pages are enabled by default, the remainder would otherwise occupy a whole one.
         call(MADVISE, start, length, MADV_NOHUGEPAGE);
         call(MADVISE, aligned, bytes - bytes % PAGE_BYTES, MADV_HUGEPAGE);
         return Optional.of(aligned);

@@ -37,7 +37,7 @@ import scala.Tuple2;
  * <p>A chunk of up to 256 KiB is buffered completely, so it can go into a pack without a file of its own. If the writer
  * collects the file in memory, the stream's thread copies each piece itself, and only the commit needs a disk thread.
  *
- * <p>At most one batch is being written while the next is buffered, which bounds the memory of a transfer.
+ * <p>Otherwise, at most one batch is being written while the next is buffered, which bounds the memory of a transfer.
  */
 final class ChunkSink extends GraphStageWithMaterializedValue<SinkShape<ByteString>, CompletionStage<CopyReceipt>> {
 

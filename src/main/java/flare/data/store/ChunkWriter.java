@@ -43,7 +43,7 @@ final class ChunkWriter {
     /** The minimum size of a write system call. Incoming pieces are buffered until they exceed this size. */
     static final int WRITE_BYTES = 256 * 1024;
 
-    /** For shorter copies, the page cache costs less than the additional wait for a direct write. */
+    /** Shorter copies use the page cache, because they would leave most of a buffer unused. */
     private static final int MIN_COLLECTED_BYTES = 1024 * 1024 + 1;
 
     private final FailStopDisk disk;
@@ -103,7 +103,7 @@ final class ChunkWriter {
         CompletionStage<Void> install(PackedChunk chunk, IncomingCopy incoming);
     }
 
-    /** Returns true if the file is collected in memory, so that {@link #append} never blocks. Call this before it. */
+    /** Tries to take a buffer for the whole file, so that {@link #append} does not block. Call before appending. */
     synchronized boolean tryCollect(FileBuffers buffers) {
         if (installer.allowsDirectIo() && spec.length() >= MIN_COLLECTED_BYTES && !isLarge()) {
             collected = buffers.tryTake().orElse(null);

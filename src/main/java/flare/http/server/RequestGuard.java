@@ -59,8 +59,8 @@ public final class RequestGuard extends FlowStage<ByteString, ByteString> {
     }
 
     /**
-     * Returns the number of bytes that the client will send after the last element without waiting for a response. Only
-     * a stage that is fused with this one may call it.
+     * Returns the remaining length of the current body, or 0 if it is unknown or the client is waiting for 100 Continue.
+     * Not thread-safe: call it only from a stage that is fused with this one.
      */
     long announcedBytes() {
         return announcedBytes;

@@ -17,8 +17,8 @@ import org.apache.pekko.util.ByteString;
 
 /**
  * Joins the small reads of an HTTP message before Pekko's parser, however the network has divided it (decision 0037).
- * A short message becomes one element, so that its body needs no stream. A long body becomes large elements, each of
- * which costs several handoffs between threads. The stage waits only briefly, and only for bytes that were announced.
+ * A short message becomes one element, so that its body needs no stream. A long body becomes fewer, larger
+ * elements, which saves thread handoffs. The stage waits only briefly, and only within a body of declared length.
  */
 public final class BodyCollector extends FlowStage<ByteString, ByteString> {
 
@@ -27,7 +27,7 @@ public final class BodyCollector extends FlowStage<ByteString, ByteString> {
 
     private static final Duration MAX_WAIT = Duration.ofMillis(50);
 
-    /** Requests have not passed admission control yet, so all connections together may hold only this much. */
+    /** The memory limit for all connections. It is needed because this stage runs before admission control. */
     private static final MemoryBudget OF_PROCESS =
             new MemoryBudget(new ByteSize(Runtime.getRuntime().maxMemory() / 32));
 
@@ -35,7 +35,7 @@ public final class BodyCollector extends FlowStage<ByteString, ByteString> {
     private final MemoryBudget budget;
     private final Duration maxWait;
 
-    /** @param announced receives each element, and returns how many more bytes of its message will certainly be sent */
+    /** @param announced called for each element; returns the remaining length of its message, or 0 if unknown */
     public BodyCollector(ToLongFunction<ByteString> announced) {
         this(announced, OF_PROCESS, MAX_WAIT);
     }
@@ -72,7 +72,7 @@ public final class BodyCollector extends FlowStage<ByteString, ByteString> {
                 public void onPull() {
                     memory.resize(0);
                     if (!held.isEmpty()) {
-                        // This element arrived after the timer had passed on the previous ones.
+                        // This element arrived without demand, after a timeout had flushed the previous ones.
                         flush();
                     } else if (!hasBeenPulled(in)) {
                         pull(in);

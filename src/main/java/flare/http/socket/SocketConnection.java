@@ -88,7 +88,7 @@ public final class SocketConnection {
         return Flow.fromGraph(new SocketStage(this, writeTimeout)).detach();
     }
 
-    /** Lets reads of any length use pooled arrays. Pekko's parser would copy such elements, but TLS does not. */
+    /** Makes reads return slices of pooled arrays. Only TLS benefits, because Pekko's HTTP parser copies slices. */
     public SocketConnection forTls() {
         carriesTls = true;
         return this;
