@@ -133,6 +133,13 @@ public interface DataNode extends CopyProvider {
                     chunkLength, crcs, bytes.isEmpty() ? Source.empty() : Source.single(bytes), Optional.of(bytes));
         }
 
+        /** Releases the file or the connection of a source that will not be run. */
+        public void cancel(Materializer materializer) {
+            if (buffered.isEmpty()) {
+                bytes.runWith(Sink.cancelled(), materializer);
+            }
+        }
+
         public CopyContent asVerified() {
             return new CopyContent(chunkLength, crcs, bytes, buffered, true);
         }

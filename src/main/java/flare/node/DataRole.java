@@ -137,7 +137,7 @@ final class DataRole {
             DataNode node = local.get(request.sourceUuid());
             return node == null
                     ? peers.at(request.sourceUuid(), request.sourceUrl())
-                    : new TimeLimitedProvider(node, settings.data().stallTimeout());
+                    : new TimeLimitedProvider(node, settings.data().stallTimeout(), Materializer.matFromSystem(system));
         }
 
         DataNodeServer server(LocalDataNode node) {

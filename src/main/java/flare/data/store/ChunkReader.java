@@ -152,8 +152,11 @@ final class ChunkReader implements Closeable {
 
     /** Enables {@link #readIfCached}, provided that the file is in the page cache from the given block on. */
     void checkCache(int firstBlock) {
-        cached.ifPresent(CachedPages::close);
         cached = file.cachedPages(position(firstBlock));
+    }
+
+    boolean isCached() {
+        return cached.isPresent();
     }
 
     /**

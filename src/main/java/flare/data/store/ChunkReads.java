@@ -1,10 +1,8 @@
 package flare.data.store;
 
-import flare.chunk.BlockCrcs;
 import flare.data.CorruptChunkException;
 import flare.data.DataNode.CopyContent;
 import flare.data.DataNode.CopyReceipt;
-import flare.data.DataNodeException;
 import flare.data.disk.DiskThreads;
 import flare.data.pack.PackedCopy;
 import flare.model.ChunkId;
@@ -40,8 +38,12 @@ final class ChunkReads {
                     new IllegalArgumentException("Invalid block range: first " + firstBlock + ", count " + blocks));
         }
         return threads.call(() -> copies.read(chunk, copy -> content(copy, firstBlock, blocks), () -> {
-                    try (ChunkReader reader = files.open(chunk)) {
+                    ChunkReader reader = files.open(chunk);
+                    try {
                         return content(chunk, reader, firstBlock, blocks);
+                    } catch (IOException | CorruptChunkException | RuntimeException e) {
+                        reader.close();
+                        throw e;
                     }
                 })
                 .asVerified());
@@ -53,7 +55,7 @@ final class ChunkReads {
         return CopyContent.buffered(copy.length(), copy.crcs(), copy.bytes(from, to));
     }
 
-    /** Reads a short range immediately. For a longer range, returns a source that reopens the file when it is run. */
+    /** Reads a short range immediately. For a longer range, returns a source that owns the reader. */
     private CopyContent content(ChunkId chunk, ChunkReader reader, int firstBlock, int blocks)
             throws IOException, CorruptChunkException {
         long length = reader.receipt().length();
@@ -69,13 +71,14 @@ final class ChunkReads {
         // An unaligned range with the length of one piece spans one more block.
         if (to - from <= ChunkReader.PIECE_BLOCKS + 1) {
             byte[] bytes = from == to ? new byte[0] : reader.read(from, to - from);
+            reader.close();
             return CopyContent.buffered(length, reader.crcs(), ByteString.fromArrayUnsafe(bytes));
         }
-        BlockCrcs crcs = reader.crcs();
+        reader.checkCache(from);
         return new CopyContent(
                 length,
-                crcs,
-                Source.fromGraph(new ChunkSource(() -> new OpenFile(chunk, length, crcs), from, to, threads)));
+                reader.crcs(),
+                Source.fromGraph(new ChunkSource(new OpenFile(chunk, reader), from, to, threads)));
     }
 
     CompletionStage<CopyReceipt> verify(ChunkId chunk) {
@@ -93,14 +96,9 @@ final class ChunkReads {
         private final ChunkId chunk;
         private final ChunkReader reader;
 
-        OpenFile(ChunkId chunk, long length, BlockCrcs crcs) {
+        OpenFile(ChunkId chunk, ChunkReader reader) {
             this.chunk = chunk;
-            this.reader = copies.readFile(chunk, () -> files.open(chunk));
-            if (reader.receipt().length() != length || !reader.crcs().equals(crcs)) {
-                close();
-                throw new DataNodeException(
-                        DataNodeException.Kind.CORRUPT, "The copy of chunk " + chunk + " has changed during the read");
-            }
+            this.reader = reader;
         }
 
         @Override
@@ -109,8 +107,8 @@ final class ChunkReads {
         }
 
         @Override
-        public void checkCache(int firstBlock) {
-            reader.checkCache(firstBlock);
+        public boolean isCached() {
+            return reader.isCached();
         }
 
         @Override

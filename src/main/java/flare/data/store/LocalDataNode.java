@@ -87,7 +87,7 @@ public final class LocalDataNode implements DataNode, AutoCloseable {
                     if (failure != null) {
                         opening.stream()
                                 .filter(source -> !source.isCompletedExceptionally())
-                                .forEach(source -> cancel(source.join()));
+                                .forEach(source -> source.join().cancel(materializer));
                     }
                 })
                 .thenCompose(opened -> ShardSum.of(
@@ -114,16 +114,12 @@ public final class LocalDataNode implements DataNode, AutoCloseable {
         return sources.apply(request).get(chunk, 0, blocks).thenApply(content -> {
             Optional<String> difference = difference(request, content);
             if (difference.isPresent()) {
-                cancel(content);
+                content.cancel(materializer);
                 throw new DataNodeException(
                         Kind.CHECKSUM_MISMATCH, chunk + " on node " + request.sourceUuid() + ": " + difference.get());
             }
             return content;
         });
-    }
-
-    private void cancel(CopyContent content) {
-        content.bytes().runWith(Sink.cancelled(), materializer);
     }
 
     private static CompletionStage<CopyReceipt> finishFetch(CompletionStage<CopyReceipt> stored) {

@@ -280,7 +280,7 @@ final class DataNodeRoutes extends AllDirectives {
     private HttpResponse content(ChunkId chunk, BlockRange range, CopyContent content) {
         long from = (long) range.first() * BlockCrcs.BLOCK_BYTES;
         if (from >= content.chunkLength()) {
-            content.bytes().runWith(Sink.cancelled(), system);
+            content.cancel(Materializer.matFromSystem(system));
             throw new NodeRequestException(
                     NodeError.RANGE_NOT_SATISFIABLE,
                     "Offset " + from + " is beyond the end of chunk " + chunk + " (" + content.chunkLength()

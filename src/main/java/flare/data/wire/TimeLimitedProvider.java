@@ -13,18 +13,23 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeoutException;
+import org.apache.pekko.stream.Materializer;
 
 /**
  * Reads from a data node in this process with the stall timeout that a call over HTTP would have. Without the timeout,
  * a hung source disk would make the node that fetches from it appear to be hung.
  */
-public record TimeLimitedProvider(DataNode node, Duration stallTimeout) implements CopyProvider {
+public record TimeLimitedProvider(DataNode node, Duration stallTimeout, Materializer materializer)
+        implements CopyProvider {
 
     @Override
     public CompletionStage<CopyContent> get(ChunkId chunk, int firstBlock, int blocks) {
-        // Content that arrives late needs no cleanup, because a local source holds no resources until it is run.
-        return Futures.withTimeout(node.get(chunk, firstBlock, blocks), stallTimeout)
-                .exceptionallyCompose(failure -> CompletableFuture.failedFuture(translate(chunk, failure)))
+        CompletionStage<CopyContent> opening = node.get(chunk, firstBlock, blocks);
+        return Futures.withTimeout(opening, stallTimeout)
+                .exceptionallyCompose(failure -> {
+                    opening.thenAccept(late -> late.cancel(materializer));
+                    return CompletableFuture.failedFuture(translate(chunk, failure));
+                })
                 .thenApply(content -> content.buffered().isPresent() ? content : watched(chunk, content));
     }
 

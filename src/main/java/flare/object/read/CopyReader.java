@@ -25,7 +25,6 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.stream.Materializer;
-import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 
@@ -57,7 +56,7 @@ final class CopyReader {
     record OpenCopy(Source<ByteString, NotUsed> bytes, CopyContent content, Optional<ByteString> buffered) {
 
         void discard(Materializer materializer) {
-            CopyReader.discard(content, materializer);
+            content.cancel(materializer);
         }
     }
 
@@ -109,7 +108,7 @@ final class CopyReader {
                 throw failure instanceof RuntimeException known ? known : new IllegalStateException(failure);
             }
             CompletionStage<CopyContent> late = opening;
-            late.thenAccept(content -> discard(content, environment.materializer()));
+            late.thenAccept(content -> content.cancel(environment.materializer()));
             throw new DataNodeException(
                     Kind.UNREACHABLE,
                     "chunk " + chunk.id() + " on node " + id + ": no response within " + Durations.format(limit));
@@ -129,7 +128,7 @@ final class CopyReader {
             return new OpenCopy(
                     checked.map(Source::single).orElseGet(() -> content.bytes().via(verifier)), content, checked);
         } catch (CorruptBlockException e) {
-            discard(content, environment.materializer());
+            content.cancel(environment.materializer());
             throw new DataNodeException(
                     Kind.CORRUPT, "chunk " + chunk.id() + " on node " + id + ": " + e.getMessage(), e);
         }
@@ -141,13 +140,6 @@ final class CopyReader {
             return nodeFailure.kind();
         }
         return failure instanceof CorruptBlockException ? Kind.CORRUPT : Kind.UNREACHABLE;
-    }
-
-    private static void discard(CopyContent content, Materializer materializer) {
-        if (content.buffered().isPresent()) {
-            return;
-        }
-        content.bytes().runWith(Sink.cancelled(), materializer);
     }
 
     Materializer materializer() {

@@ -5,10 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.function.IntPredicate;
+import org.apache.pekko.stream.javadsl.Keep;
 import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
@@ -33,31 +37,41 @@ class ChunkSourceTest {
     }
 
     @Test
-    void readsOnlyTheFirstBatchOfACachedCopyOnTheDiskThreads() {
+    void readsACachedCopyWithoutTheDiskThreads() {
         FakeCopy copy = new FakeCopy(block -> true);
 
         assertThat(read(copy, 3, 42)).isEqualTo(blockNumbers(3, 39));
-        assertThat(copy.diskReads).containsExactly(3, 7);
+        assertThat(copy.diskReads).isEmpty();
+        await(copy.closed);
     }
 
     @Test
-    void returnsToTheDiskThreadsForBlocksThatAreNotCached() {
+    void usesTheDiskThreadsFromTheFirstBlockThatIsNotCached() {
         FakeCopy copy = new FakeCopy(block -> block != 16);
 
         assertThat(read(copy, 0, 40)).isEqualTo(blockNumbers(0, 40));
-        assertThat(copy.diskReads).containsExactly(0, 4, 16, 20);
+        assertThat(copy.diskReads).containsExactly(16, 20, 24, 28, 32, 36);
     }
 
     @Test
-    void doesNotCheckTheCacheForAShortRange() {
+    void closesACanceledCopyOnlyAfterItsPendingDiskRead() {
         FakeCopy copy = new FakeCopy(block -> true);
+        copy.cached = false;
+        BlockingQueue<Runnable> tasks = new LinkedBlockingQueue<>();
 
-        assertThat(read(copy, 0, 16)).isEqualTo(blockNumbers(0, 16));
-        assertThat(copy.diskReads).containsExactly(0, 4, 8, 12);
+        await(Source.fromGraph(new ChunkSource(copy, 0, 40, tasks::add))
+                .watchTermination(Keep.right())
+                .to(Sink.cancelled())
+                .run(fixture.system));
+        assertThat(copy.closed).isNotDone();
+
+        disk.execute(tasks.remove());
+        await(copy.closed);
+        assertThat(copy.diskReads).containsExactly(0, 4);
     }
 
     private byte[] read(FakeCopy copy, int fromBlock, int toBlock) {
-        return await(Source.fromGraph(new ChunkSource(() -> copy, fromBlock, toBlock, disk))
+        return await(Source.fromGraph(new ChunkSource(copy, fromBlock, toBlock, disk))
                         .runWith(Sink.fold(ByteString.emptyByteString(), ByteString::concat), fixture.system))
                 .toArray();
     }
@@ -75,7 +89,8 @@ class ChunkSourceTest {
 
         final List<Integer> diskReads = new CopyOnWriteArrayList<>();
         private final IntPredicate isCached;
-        private boolean checked;
+        final CompletableFuture<Void> closed = new CompletableFuture<>();
+        volatile boolean cached = true;
 
         FakeCopy(IntPredicate isCached) {
             this.isCached = isCached;
@@ -89,19 +104,19 @@ class ChunkSourceTest {
         }
 
         @Override
-        public void checkCache(int firstBlock) {
-            assertThat(Thread.currentThread().getName()).isEqualTo(DISK_THREAD);
-            checked = true;
+        public boolean isCached() {
+            return cached;
         }
 
         @Override
         public Optional<byte[]> readIfCached(int firstBlock, int blocks) {
-            return checked && isCached.test(firstBlock)
-                    ? Optional.of(blockNumbers(firstBlock, blocks))
-                    : Optional.empty();
+            cached &= isCached.test(firstBlock);
+            return cached ? Optional.of(blockNumbers(firstBlock, blocks)) : Optional.empty();
         }
 
         @Override
-        public void close() {}
+        public void close() {
+            closed.complete(null);
+        }
     }
 }

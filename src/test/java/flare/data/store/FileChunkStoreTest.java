@@ -86,14 +86,17 @@ class FileChunkStoreTest {
     }
 
     @Test
-    void aReadFailsIfAnotherCopyReplacesTheOneWhoseChecksumsItReturned() {
-        fixture.put(store, CHUNK, bytes(new Random(1), 1 << 20));
+    void aReadKeepsTheCopyWhoseChecksumsItReturnedIfAnotherReplacesIt() {
+        byte[] first = bytes(new Random(1), 1 << 20);
+        fixture.put(store, CHUNK, first);
         var opened = await(store.read(CHUNK, 0, Integer.MAX_VALUE));
         assertThat(opened.isVerified()).isTrue();
         await(store.delete(CHUNK, 1));
         fixture.put(store, CHUNK, bytes(new Random(2), 1 << 20));
 
-        assertThat(kind(() -> await(opened.bytes().run(fixture.system)))).isEqualTo(Kind.CORRUPT);
+        ByteString read =
+                await(opened.bytes().runFold(ByteString.emptyByteString(), ByteString::concat, fixture.system));
+        assertThat(read.toArray()).isEqualTo(first);
     }
 
     @Test

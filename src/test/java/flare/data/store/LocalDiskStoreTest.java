@@ -6,6 +6,7 @@ import static flare.data.store.StoreFixture.chunk;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import flare.data.DataNode.CopyContent;
 import flare.data.DataNode.CopyReceipt;
 import flare.data.DataNode.DiskState;
 import flare.data.DataNodeException;
@@ -32,6 +33,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import org.apache.pekko.NotUsed;
+import org.apache.pekko.stream.Materializer;
 import org.apache.pekko.stream.javadsl.FileIO;
 import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.stream.javadsl.Source;
@@ -223,16 +225,22 @@ class LocalDiskStoreTest {
     }
 
     @Test
-    void aReadThatIsCancelledOrNeverRunKeepsNoFileOpen() throws Exception {
+    void aReadThatIsCanceledEarlyOrLateKeepsNoFileOpen() throws Exception {
         fixture.put(store, CHUNK, bytes(new Random(6), 3_000_000));
+        // The list keeps the garbage collector from closing the files.
+        List<CopyContent> contents = new ArrayList<>();
         for (int i = 0; i < 20; i++) {
-            Source<ByteString, NotUsed> bytes =
-                    await(store.read(CHUNK, 0, Integer.MAX_VALUE)).bytes();
-            if (i % 2 == 0) {
-                await(bytes.take(1).runWith(Sink.ignore(), fixture.system));
-            }
+            contents.add(await(store.read(CHUNK, 0, Integer.MAX_VALUE)));
+        }
+        assertThat(openFilesUnder(root.resolve("chunks"))).isEqualTo(20);
+
+        for (int i = 0; i < 20; i += 2) {
+            await(contents.get(i).bytes().take(1).runWith(Sink.ignore(), fixture.system));
+            contents.get(i + 1).cancel(Materializer.matFromSystem(fixture.system));
         }
         Awaitility.await().until(() -> openFilesUnder(root.resolve("chunks")) == 0);
+        assertThatThrownBy(() -> await(contents.getFirst().bytes().run(fixture.system)))
+                .hasMessageContaining("only once");
     }
 
     @Test

@@ -43,6 +43,7 @@ final class FakeDataNode implements BasicDataNode {
     final AtomicInteger openReads = new AtomicInteger();
     volatile @Nullable DataNodeException failure;
     volatile boolean silent;
+    final CompletableFuture<CopyContent> silentGet = new CompletableFuture<>();
     volatile long clockOffsetMillis;
     volatile CompletableFuture<Done> healthTold = CompletableFuture.completedFuture(Done.getInstance());
     volatile Source<ByteString, NotUsed> appended = Source.empty();
@@ -139,7 +140,7 @@ final class FakeDataNode implements BasicDataNode {
     public CompletionStage<CopyContent> get(ChunkId chunk, int firstBlock, int blocks) {
         CompletionStage<CopyContent> prevented = prevented();
         if (prevented != null) {
-            return prevented;
+            return silent ? silentGet : prevented;
         }
         Copy copy = copies.get(chunk);
         if (copy == null) {
