@@ -73,9 +73,9 @@ public final class TransferAdmission {
                 : Optional.empty();
     }
 
-    /** Reserves memory for a download, plus {@code extraBytes} for additional buffers, or throws SLOW_DOWN. */
-    public Reservation admitDownload(long length, long extraBytes) {
-        long bytes = Math.min(MAX_DOWNLOAD_BYTES, MIN_DOWNLOAD_BYTES + length) + extraBytes;
+    /** Reserves memory for a download, or throws SLOW_DOWN. */
+    public Reservation admitDownload(long length) {
+        long bytes = Math.min(MAX_DOWNLOAD_BYTES, MIN_DOWNLOAD_BYTES + length);
         // A very small download budget cannot provide the usual headroom, but must still admit one download.
         long headroom = Math.min(headroom(bytes, downloads), Math.max(0, downloads.limit() - bytes));
         Reservation reservation = downloads

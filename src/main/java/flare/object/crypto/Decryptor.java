@@ -4,6 +4,8 @@ import flare.model.ByteRange;
 import flare.model.CiphertextSize;
 import flare.model.Fault;
 import flare.model.FlareException;
+import flare.util.memory.BufferPool;
+import java.nio.ByteBuffer;
 import java.util.Iterator;
 import javax.crypto.Cipher;
 import org.apache.pekko.util.ByteString;
@@ -36,19 +38,22 @@ final class Decryptor implements CipherFlows.Converter {
     /** Returns the requested plaintext of all frames that are now complete. Throws DATA_DAMAGED for a bad frame. */
     @Override
     public ByteString update(ByteString ciphertext) {
-        pending = pending.isEmpty() ? ciphertext : pending.concat(ciphertext);
+        pending = pending.concat(ciphertext);
         ByteString decrypted = ByteString.emptyByteString();
         if (range != null && pending.size() >= frameBytes()) {
-            // Decrypt all complete frames straight from the input array into one output array.
+            // Decrypt all complete frames into one array.
             byte[] frames = pending.toArrayUnsafe();
-            byte[] plain = new byte[frames.length];
+            byte[] plain = BufferPool.takePadded(frames.length);
             int from = 0;
+            int plainBytes = 0;
             while (range != null && frames.length - from >= frameBytes()) {
                 int length = frameBytes();
-                decrypted = decrypted.concat(decryptFrame(range, frames, from, length, plain));
+                plainBytes += decryptFrame(range, ByteBuffer.wrap(frames, from, length), plain, plainBytes);
                 from += length;
             }
-            pending = ByteString.fromArrayUnsafe(frames, from, frames.length - from);
+            decrypted = BufferPool.track(plain, 0, plainBytes);
+            pending = ByteString.fromArray(frames, from, frames.length - from);
+            BufferPool.consumed(ciphertext);
         }
         if (range == null && !pending.isEmpty()) {
             throw damaged("received more bytes than requested", null);
@@ -60,12 +65,13 @@ final class Decryptor implements CipherFlows.Converter {
         return (int) Math.min(CiphertextSize.FRAME_BYTES, remaining.length());
     }
 
-    /** Decrypts the frame at {@code from} to the same offset of {@code plain}, and advances to the next frame. */
-    private ByteString decryptFrame(EncryptedRange current, byte[] frames, int from, int length, byte[] plain) {
+    /** Puts the frame's requested plaintext at {@code offset}, returns its length, and advances to the next frame. */
+    private int decryptFrame(EncryptedRange current, ByteBuffer frame, byte[] plain, int offset) {
+        int length = frame.remaining();
         long number = remaining.offset() / CiphertextSize.FRAME_BYTES;
         int plainBytes;
         try {
-            plainBytes = current.cipher().decrypt(cipher, number, frames, from, length, plain);
+            plainBytes = current.cipher().decrypt(cipher, number, frame, plain, offset);
         } catch (FrameCipher.CorruptFrameException e) {
             throw damaged(e.getMessage(), e);
         }
@@ -77,7 +83,10 @@ final class Decryptor implements CipherFlows.Converter {
         } else {
             remaining = new ByteRange(remaining.offset() + length, remaining.length() - length);
         }
-        return ByteString.fromArrayUnsafe(plain, from + wantedFrom, wantedUntil - wantedFrom);
+        if (wantedFrom > 0) {
+            System.arraycopy(plain, offset + wantedFrom, plain, offset, wantedUntil - wantedFrom);
+        }
+        return wantedUntil - wantedFrom;
     }
 
     /** Throws {@link FlareException} with DATA_DAMAGED if bytes are missing. */

@@ -53,12 +53,13 @@ public final class FrameCipher {
         init(cipher, Cipher.ENCRYPT_MODE, frame);
     }
 
-    /** Decrypts the frame at {@code from} to the same offset of {@code plain}, and returns the plaintext length. */
-    int decrypt(Cipher cipher, long frame, byte[] ciphertext, int from, int length, byte[] plain)
+    /** Decrypts a frame to {@code offset} of {@code plain}, and returns the plaintext length. */
+    int decrypt(Cipher cipher, long frame, ByteBuffer ciphertext, byte[] plain, int offset)
             throws CorruptFrameException {
+        int length = ciphertext.remaining();
         init(cipher, Cipher.DECRYPT_MODE, frame);
         try {
-            return cipher.doFinal(ciphertext, from, length, plain, from);
+            return cipher.doFinal(ciphertext.array(), ciphertext.position(), length, plain, offset);
         } catch (AEADBadTagException e) {
             throw new CorruptFrameException(frame, e);
         } catch (GeneralSecurityException e) {

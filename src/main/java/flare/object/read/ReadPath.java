@@ -115,7 +115,7 @@ public final class ReadPath {
         Segment whole = new Segment.Chunks(List.of(new Extent.Slice(blob, 0, size)), List.of());
         return CompletableFuture.completedFuture(whole)
                 .thenCompose(segment -> {
-                    lease.hold(admission.admitDownload(size, 0));
+                    lease.hold(admission.admitDownload(size));
                     SegmentReader reader = new SegmentReader(context, keys, lease, Optional.empty());
                     return consumer.apply(Source.lazyCompletionStageSource(
                                     () -> reader.open(segment, List.of(), true).thenApply(SegmentReader.Opened::bytes))
@@ -129,7 +129,7 @@ public final class ReadPath {
     public CompletionStage<ByteString> readStored(Extent.Slice range) {
         ReadLease lease = new ReadLease(environment.metadata().session().pin(), metrics);
         return Futures.attempt(() -> {
-                    lease.hold(admission.admitDownload(range.length(), 0));
+                    lease.hold(admission.admitDownload(range.length()));
                     return new SegmentReader(context, keys, lease, Optional.empty())
                             .open(new Segment.Chunks(List.of(range), List.of()), List.of(), true);
                 })
@@ -170,8 +170,7 @@ public final class ReadPath {
         }
         ByteRange wanted = range.orElseGet(() -> new ByteRange(0, info.size()));
         StoredContent.Extents content = (StoredContent.Extents) opened.content();
-        long extraMemory = info.extras().encryption().isPresent() ? SegmentReader.decryptionMemory(wanted.length()) : 0;
-        lease.hold(admission.admitDownload(wanted.length(), extraMemory));
+        lease.hold(admission.admitDownload(wanted.length()));
         List<Segment> segments = Segment.of(content.extents(), wanted);
         SegmentReader segmentReader = new SegmentReader(context, keys, lease, customerKey);
         return segmentReader.open(segments.get(0), content.firstChunks(), true).thenApply(first -> {

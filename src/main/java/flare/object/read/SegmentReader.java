@@ -2,7 +2,6 @@ package flare.object.read;
 
 import flare.metadata.Extent;
 import flare.model.ByteRange;
-import flare.model.CiphertextSize;
 import flare.model.encryption.WrappedKey;
 import flare.model.layout.ChunkRecord;
 import flare.object.CustomerKey;
@@ -11,6 +10,7 @@ import flare.object.common.ObjectEnvironment;
 import flare.object.crypto.CipherFlows;
 import flare.object.crypto.EncryptedRange;
 import flare.object.crypto.SecretKey256;
+import flare.util.memory.BufferPool;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -23,9 +23,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.apache.pekko.NotUsed;
-import org.apache.pekko.stream.Attributes;
 import org.apache.pekko.stream.OverflowStrategy;
-import org.apache.pekko.stream.javadsl.Flow;
 import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 
@@ -37,13 +35,6 @@ import org.apache.pekko.util.ByteString;
  * </pre>
  */
 final class SegmentReader {
-
-    /** Ranges of at least this size are decrypted in parallel with the I/O, because both take about equally long. */
-    private static final int ASYNC_DECRYPT_BYTES = 1024 * 1024;
-
-    private static final int BUFFERED_FRAMES = 4;
-    /** Memory for parallel decryption: a buffer on each side of the decryptor, and two frames inside it. */
-    private static final long ASYNC_DECRYPT_MEMORY = (2 * BUFFERED_FRAMES + 2) * (long) CiphertextSize.FRAME_BYTES;
 
     private static final int MAX_BUFFERED_BYTES = 1024 * 1024;
     private static final int MAX_BUFFERED_RANGES = 8;
@@ -76,10 +67,6 @@ final class SegmentReader {
         }
     }
 
-    static long decryptionMemory(long length) {
-        return length >= ASYNC_DECRYPT_BYTES ? ASYNC_DECRYPT_MEMORY : 0;
-    }
-
     /**
      * Opens a segment.
      *
@@ -92,8 +79,8 @@ final class SegmentReader {
         }
         // Unwrap the keys first, so that no chunk is opened if that fails.
         return unwrapKeys(segment.encrypted())
-                .thenCompose(ranges ->
-                        openStored(segment, knownChunks, first).thenApply(stored -> decrypt(stored, segment, ranges)));
+                .thenCompose(
+                        ranges -> openStored(segment, knownChunks, first).thenApply(stored -> decrypt(stored, ranges)));
     }
 
     private CompletionStage<Opened> openStored(Segment segment, List<ChunkRecord> knownChunks, boolean first) {
@@ -195,18 +182,10 @@ final class SegmentReader {
         });
     }
 
-    private static Opened decrypt(Opened stored, Segment segment, Iterable<EncryptedRange> ranges) {
+    private static Opened decrypt(Opened stored, Iterable<EncryptedRange> ranges) {
         if (stored.buffered().isPresent()) {
             return Opened.of(CipherFlows.decrypt(ranges, stored.buffered().get()));
         }
-        Flow<ByteString, ByteString, NotUsed> flow = CipherFlows.decrypting(ranges);
-        long length = segment.encrypted().stream()
-                .mapToLong(Extent.EncryptedSlice::length)
-                .sum();
-        if (length >= ASYNC_DECRYPT_BYTES) {
-            flow = flow.addAttributes(Attributes.inputBuffer(BUFFERED_FRAMES / 2, BUFFERED_FRAMES))
-                    .async();
-        }
-        return Opened.of(stored.bytes().via(flow));
+        return Opened.of(stored.bytes().map(BufferPool::markLastUse).via(CipherFlows.decrypting(ranges)));
     }
 }

@@ -77,6 +77,11 @@ public final class BufferPool {
         return new byte[length];
     }
 
+    /** Like {@link #take}, but may return a slightly longer array, so that elements of any length are pooled. */
+    public static byte[] takePadded(int length) {
+        return take(length < MIN_BYTES ? length : Math.ceilDiv(length, STEP_BYTES) * STEP_BYTES);
+    }
+
     public static byte[] takeZeroed(int length) {
         byte[] array = take(length);
         Arrays.fill(array, (byte) 0);
@@ -88,6 +93,11 @@ public final class BufferPool {
         return track(array, ByteString.fromArrayUnsafe(array));
     }
 
+    /** Wraps a part of an array that the caller will not use again. */
+    public static ByteString track(byte[] array, int offset, int length) {
+        return track(array, ByteString.fromArrayUnsafe(array, offset, length));
+    }
+
     /** Copies the remaining bytes to a tracked element. It is compact, because Pekko's HTTP parser copies any other. */
     public static ByteString copyOf(ByteBuffer source) {
         byte[] array = take(source.remaining());
@@ -95,12 +105,12 @@ public final class BufferPool {
         return track(array);
     }
 
-    /** Like {@link #copyOf}, but may use a slightly longer array, so that elements of any length are pooled. */
+    /** Like {@link #copyOf}, but uses {@link #takePadded}. */
     public static ByteString paddedCopyOf(ByteBuffer source) {
         int length = source.remaining();
-        byte[] array = take(length < MIN_BYTES ? length : Math.ceilDiv(length, STEP_BYTES) * STEP_BYTES);
+        byte[] array = takePadded(length);
         source.get(array, 0, length);
-        return track(array, ByteString.fromArrayUnsafe(array, 0, length));
+        return track(array, 0, length);
     }
 
     /** Copies elements of the given total length to a tracked, compact one, and releases them. */

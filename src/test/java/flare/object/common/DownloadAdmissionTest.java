@@ -29,7 +29,7 @@ class DownloadAdmissionTest {
 
     @Test
     void isUnderPressureWhenLargeDownloadsUseMostOfTheBudget() {
-        admission.admitDownload(LARGE, 0);
+        admission.admitDownload(LARGE);
         assertThat(admission.areDownloadsUnderPressure()).isFalse();
         fill(LARGE);
         assertThat(admission.areDownloadsUnderPressure()).isTrue();
@@ -40,9 +40,9 @@ class DownloadAdmissionTest {
         TransferAdmission smallest =
                 new TransferAdmission(MemoryBudget.unbounded(), ObjectSettings.MIN_DOWNLOAD_MEMORY);
         for (int i = 0; i < 16 * 1024 / 1056; i++) {
-            smallest.admitDownload(LARGE, 0);
+            smallest.admitDownload(LARGE);
         }
-        assertThatThrownBy(() -> smallest.admitDownload(LARGE, 0)).isInstanceOf(FlareException.class);
+        assertThatThrownBy(() -> smallest.admitDownload(LARGE)).isInstanceOf(FlareException.class);
     }
 
     @Test
@@ -63,7 +63,7 @@ class DownloadAdmissionTest {
     @Test
     void errorNamesTheSetting() {
         fill(LARGE);
-        assertThatThrownBy(() -> admission.admitDownload(LARGE, 0))
+        assertThatThrownBy(() -> admission.admitDownload(LARGE))
                 .isInstanceOfSatisfying(
                         FlareException.class, error -> assertThat(error.fault()).isEqualTo(Fault.SLOW_DOWN))
                 .hasMessageContaining("download-memory");
@@ -74,7 +74,7 @@ class DownloadAdmissionTest {
         List<Reservation> shares = new ArrayList<>();
         while (true) {
             try {
-                shares.add(admission.admitDownload(wantedBytes, 0));
+                shares.add(admission.admitDownload(wantedBytes));
             } catch (FlareException full) {
                 return shares;
             }

@@ -35,7 +35,7 @@ class TransferAdmissionTest {
     @Test
     void defaultHeapAdmits500LargeDownloads() {
         heap.reserve(500 * BUSY_CONNECTION);
-        assertThat(count(() -> admission.admitDownload(1L << 30, 0))).isGreaterThan(500);
+        assertThat(count(() -> admission.admitDownload(1L << 30))).isGreaterThan(500);
     }
 
     @Test
@@ -43,9 +43,9 @@ class TransferAdmissionTest {
         TransferAdmission small =
                 new TransferAdmission(new MemoryBudget(ByteSize.mebibytes(48)), ByteSize.mebibytes(32));
 
-        assertThat(count(() -> small.admitDownload(1L << 30, 0))).isEqualTo(15);
+        assertThat(count(() -> small.admitDownload(1L << 30))).isEqualTo(15);
         assertThat(count(() -> small.admitUpload(LARGE))).isEqualTo(5);
-        assertThat(count(() -> small.admitDownload(16 * 1024, 0))).isGreaterThan(32);
+        assertThat(count(() -> small.admitDownload(16 * 1024))).isGreaterThan(32);
     }
 
     @Test
@@ -86,7 +86,7 @@ class TransferAdmissionTest {
         count(() -> admission.admitUpload(LARGE));
 
         assertThat(admission.isHeapUnderPressure()).isTrue();
-        assertThat(count(() -> admission.admitDownload(256 * 1024, 0))).isGreaterThan(100);
+        assertThat(count(() -> admission.admitDownload(256 * 1024))).isGreaterThan(100);
         assertThat(count(() -> admission.admitUpload(SMALL))).isGreaterThan(100);
     }
 
@@ -94,14 +94,14 @@ class TransferAdmissionTest {
     void maxUploadsLeaveMemoryForLargeDownloadsAndSmallUploads() {
         heap.reserve(512 * (BUSY_CONNECTION + LARGE_UPLOAD_MEMORY));
 
-        assertThat(count(() -> admission.admitDownload(1L << 30, 0))).isBetween(5, 30);
+        assertThat(count(() -> admission.admitDownload(1L << 30))).isBetween(5, 30);
         assertThat(count(() -> admission.admitUpload(SMALL))).isGreaterThan(200);
     }
 
     @Test
     void downloadsShareTheHeapBudgetWithUploads() {
         List<Reservation> reads = new ArrayList<>();
-        count(() -> reads.add(admission.admitDownload(1L << 30, 0)));
+        count(() -> reads.add(admission.admitDownload(1L << 30)));
         int beside = count(() -> admission.admitUpload(LARGE));
         reads.forEach(Reservation::close);
 
@@ -113,7 +113,7 @@ class TransferAdmissionTest {
     void downloadRejectedForHeapReservesNothing() {
         count(() -> admission.admitUpload(SMALL));
 
-        assertThatThrownBy(() -> admission.admitDownload(1L << 30, 0))
+        assertThatThrownBy(() -> admission.admitDownload(1L << 30))
                 .isInstanceOfSatisfying(
                         FlareException.class, error -> assertThat(error.fault()).isEqualTo(Fault.SLOW_DOWN))
                 .hasMessageContaining("the server's heap");

@@ -8,6 +8,7 @@ import flare.model.CiphertextSize;
 import flare.model.Fault;
 import flare.model.FlareException;
 import flare.model.encryption.Salt;
+import flare.util.memory.BufferPool;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -66,6 +67,28 @@ class CipherFlowsTest {
             assertThat(CipherFlows.decrypt(List.of(run), read).toArray())
                     .isEqualTo(Arrays.copyOfRange(plain, offset, offset + wanted));
         }
+    }
+
+    /** The pool overwrites released arrays, so a frame that spans two inputs fails if its start was not copied. */
+    @ParameterizedTest
+    @ValueSource(ints = {128 * 1024, 80 * 1024})
+    void releasesEachInputAfterItsLastUse(int inputBytes) {
+        byte[] plain = bytes(10 * PIECE);
+        ByteString ciphertext = CipherFlows.encrypt(cipher, ByteString.fromArray(plain));
+        Decryptor decryptor =
+                new Decryptor(List.of(new EncryptedRange(cipher, plain.length, new ByteRange(0, plain.length)))
+                        .iterator());
+
+        ByteString decrypted = ByteString.emptyByteString();
+        for (int from = 0; from < ciphertext.size(); from += inputBytes) {
+            ByteString part = ciphertext.slice(from, from + inputBytes);
+            byte[] input = part.toArray();
+            ByteString output = decryptor.update(BufferPool.markLastUse(BufferPool.track(input)));
+            decrypted = decrypted.concat(output);
+            assertThat(Arrays.equals(input, part.toArray())).as("unreleased").isFalse();
+        }
+
+        assertThat(decrypted.toArray()).isEqualTo(plain);
     }
 
     @Test
