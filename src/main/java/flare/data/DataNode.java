@@ -108,7 +108,7 @@ public interface DataNode extends CopyProvider {
      *
      * @param chunkLength the length of the whole chunk, as stored with the copy
      * @param crcs the stored checksums of all blocks; the caller must verify them against the chunk's record
-     * @param bytes the requested blocks; the caller must run or cancel this source
+     * @param bytes the requested blocks; the caller must run this source once, or cancel it
      * @param buffered the same bytes if they are already in memory, in which case {@code bytes} need not be run
      * @param isVerified true if this process has already checked each emitted block against {@code crcs}
      */

@@ -41,9 +41,10 @@ final class ChunkReads {
                     ChunkReader reader = files.open(chunk);
                     try {
                         return content(chunk, reader, firstBlock, blocks);
-                    } catch (IOException | CorruptChunkException | RuntimeException e) {
-                        reader.close();
-                        throw e;
+                    } catch (Throwable e) {
+                        try (reader) {
+                            throw e;
+                        }
                     }
                 })
                 .asVerified());

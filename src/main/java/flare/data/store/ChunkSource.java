@@ -166,7 +166,7 @@ final class ChunkSource extends GraphStage<SourceShape<ByteString>> {
             // Release the data now, because a pending timer can keep a finished stage in memory for a long time.
             ready.clear();
             if (ownsCopy) {
-                diskRead.thenRun(copy::close);
+                var _ = diskRead.thenRun(copy::close);
             }
         }
     }

@@ -9,6 +9,7 @@ import flare.model.ChunkId;
 import flare.model.FlareException;
 import flare.telemetry.CrashPoint;
 import flare.telemetry.SyncTimes;
+import flare.util.Futures;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -72,16 +73,18 @@ public final class LocalDataNode implements DataNode, AutoCloseable {
 
     @Override
     public CompletionStage<CopyReceipt> pull(ChunkId chunk, PullRequest request) {
+        WriteSpec write = new WriteSpec(request.length(), OptionalInt.of(request.crc32c()), request.generation());
         return finishFetch(
-                fetch(chunk, request, Integer.MAX_VALUE).thenCompose(content -> storePulled(chunk, request, content)));
+                fetch(chunk, request, Integer.MAX_VALUE).thenCompose(content -> storePulled(chunk, write, content)));
     }
 
     @Override
     public CompletionStage<CopyReceipt> reconstruct(ChunkId shard, ReconstructRequest request) {
-        List<CompletableFuture<CopyContent>> opening = request.sources().stream()
-                .map(source -> fetchSource(shard, source, request).toCompletableFuture())
-                .toList();
         WriteSpec write = new WriteSpec(request.length(), OptionalInt.of(request.crc32c()), request.generation());
+        List<CompletableFuture<CopyContent>> opening = request.sources().stream()
+                .map(source -> Futures.attempt(() -> fetchSource(shard, source, request))
+                        .toCompletableFuture())
+                .toList();
         return finishFetch(CompletableFuture.allOf(opening.toArray(CompletableFuture[]::new))
                 .whenComplete((opened, failure) -> {
                     if (failure != null) {
@@ -143,8 +146,7 @@ public final class LocalDataNode implements DataNode, AutoCloseable {
     }
 
     /** Stores a copy fetched from another node. The store verifies its length and checksum before installing it. */
-    private CompletionStage<CopyReceipt> storePulled(ChunkId chunk, PullRequest request, CopyContent content) {
-        WriteSpec write = new WriteSpec(request.length(), OptionalInt.of(request.crc32c()), request.generation());
+    private CompletionStage<CopyReceipt> storePulled(ChunkId chunk, WriteSpec write, CopyContent content) {
         return content.buffered()
                 .map(whole -> store.write(chunk, write, whole))
                 .orElseGet(() -> content.bytes().runWith(store.write(chunk, write), materializer));
