@@ -81,6 +81,9 @@ final class StoreOptions implements AutoCloseable {
             all.setTablePropertiesCollectorFactory(
                     List.of(own(TablePropertiesCollectorFactory.NewCompactOnDeletionCollectorFactory(
                             DELETES_WINDOW, DELETES_TRIGGER, DELETES_SHARE))));
+        } else {
+            // These lookups usually find their row, so the large filters of the last level would only crowd the cache.
+            all.setOptimizeFiltersForHits(true);
         }
         return own(new ColumnFamilyOptions(all));
     }
