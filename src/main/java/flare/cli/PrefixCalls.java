@@ -45,14 +45,16 @@ record PrefixCalls(AdminConnection server, String bucket) {
                 .toList();
     }
 
-    /** Declares the prefix if necessary. Each limit is a number, "none", or null to keep it. */
+    /** Declares the prefix if it gets a limit. Each limit is a number, "none", or null to keep it. */
     void setQuota(String pattern, @Nullable Object maxBytes, @Nullable Object maxObjects) {
         update(stored -> {
             PrefixRequest.Prefix old = stored.getOrDefault(pattern, new PrefixRequest.Prefix(pattern, null, null));
-            stored.put(
-                    pattern,
-                    new PrefixRequest.Prefix(
-                            pattern, limit(maxBytes, old.maxBytes()), limit(maxObjects, old.maxObjects())));
+            PrefixRequest.Prefix changed = new PrefixRequest.Prefix(
+                    pattern, limit(maxBytes, old.maxBytes()), limit(maxObjects, old.maxObjects()));
+            if (stored.put(pattern, changed) == null && changed.equals(old)) {
+                throw new CommandFailedException("Bucket " + bucket + " has no prefix " + Text.printable(pattern)
+                        + ". To list its prefixes, run 'flare space --bucket " + bucket + "'.");
+            }
             return List.copyOf(stored.values());
         });
     }

@@ -113,6 +113,9 @@ class PrefixUsageTest {
     void namesTheCauseOfBadInput() {
         assertThat(runFailing("bucket set object prefixes teams/*")).contains("must end with a slash");
         assertThat(runFailing("bucket set object prefixes a/,a/")).contains("listed twice");
+        assertThat(runFailing("bucket set object prefixes /logs/")).contains("without a leading slash");
+        assertThat(runFailing("bucket set object prefixes s3://object/logs/")).contains("or the bucket");
+        assertThat(runFailing("bucket quota object --prefix typo/ --none")).contains("has no prefix typo/");
         assertThat(runFailing("bucket set nowhere prefixes a/")).contains("'nowhere' does not exist");
         assertThat(runFailing("bucket quota object --prefix a/ --max-objects 0"))
                 .contains("at least 1");

@@ -16,7 +16,7 @@ record DeclaredPrefixes(Map<String, DeclaredQuota> quotas) {
     List<PrefixRule> applyTo(List<PrefixRule> stored) {
         List<PrefixRule> rules = new ArrayList<>();
         quotas.forEach((pattern, quota) ->
-                rules.add(new PrefixRule(pattern, quota.applyTo(PrefixRule.quotaOf(stored, pattern)))));
+                rules.add(PrefixRule.ofInput(pattern, quota.applyTo(PrefixRule.quotaOf(stored, pattern)))));
         return PrefixRule.checked(rules);
     }
 

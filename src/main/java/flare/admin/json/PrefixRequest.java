@@ -29,7 +29,7 @@ public record PrefixRequest(@Nullable List<@Nullable Prefix> prefixes) {
     }
 
     private static PrefixRule toRule(Prefix each) {
-        return new PrefixRule(
+        return PrefixRule.ofInput(
                 required(each.prefix, "prefix"),
                 new Quota(Optional.ofNullable(each.maxBytes), Optional.ofNullable(each.maxObjects)));
     }

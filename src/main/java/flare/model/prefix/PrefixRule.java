@@ -40,6 +40,15 @@ public record PrefixRule(String pattern, Quota quota) {
                 "it is longer than " + MAX_PATTERN_BYTES + " bytes");
     }
 
+    /** Creates a rule from a user's input. It also rejects forms that are valid in a key, but are usually mistakes. */
+    public static PrefixRule ofInput(String pattern, Quota quota) {
+        require(
+                !pattern.startsWith("/") && !pattern.startsWith("s3://"),
+                pattern,
+                "write it like the start of a key, without a leading slash or the bucket, as in logs/");
+        return new PrefixRule(pattern, quota);
+    }
+
     /** Returns the patterns of a list with commas, or none for the word {@code none}. */
     public static List<String> parsePatterns(String list) {
         return List.of("none", "off").contains(list)
