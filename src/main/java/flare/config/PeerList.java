@@ -86,7 +86,10 @@ record PeerList(List<String> hosts) {
             return normalize(bind);
         }
         if (hosts.stream().allMatch(PeerList::isAddress)) {
-            return findByAddress(local).orElseGet(() -> unlistedAddress(bind, local));
+            // Several processes can share the loopback interface, each with an address of its own.
+            return findByAddress(local)
+                    .filter(found -> !(found.startsWith("127.") && bind.startsWith("127.")))
+                    .orElseGet(() -> unlistedAddress(bind, local));
         }
         String name = normalize(local.name());
         if (hosts.contains(name)) {

@@ -78,6 +78,7 @@ class PeerListTest {
                 "n1.lan 10.0.0.7|other|0.0.0.0|10.0.0.7",
                 "10.0.0.{6...8}|localhost|0.0.0.0|10.0.0.7",
                 "10.0.0.{1...3}|localhost|0.0.0.0|10.0.0.7",
+                "10.0.0.{6...8}|any|127.0.0.1|10.0.0.7",
                 "127.0.0.{1...3}|any|127.0.0.2|127.0.0.2",
                 "127.0.0.{1...3}|any|127.0.0.4|127.0.0.4"
             })
@@ -93,7 +94,7 @@ class PeerListTest {
 
     private static String own(String peers, String hostName, String bind) {
         return PeerList.parse(List.of(peers))
-                .findOwn(Optional.empty(), bind, new FakeHost(hostName, List.of("10.0.0.7")));
+                .findOwn(Optional.empty(), bind, new FakeHost(hostName, List.of("10.0.0.7", "127.0.0.1")));
     }
 
     @Test
