@@ -57,7 +57,8 @@ final class LifecycleCommand extends CommandGroup {
         if (last != null) {
             out.println("last run  ended " + last.ended() + ", expired " + Text.count(last.objects(), "object") + ", "
                     + last.noncurrent() + " noncurrent versions, " + last.deleteMarkers() + " delete markers, "
-                    + Text.count(last.uploads(), "upload"));
+                    + Text.count(last.uploads(), "upload")
+                    + (last.transitions() == 0 ? "" : "; transitioned " + Text.count(last.transitions(), "version")));
         }
     }
 }

@@ -103,13 +103,13 @@ class WorkCommandsTest extends FlareCommandFixture {
     void showsAndPausesLifecycleExpiration() {
         response = """
                 {"state":"expiring","buckets":3,"waiting":["photos","logs"],"midnight":"2026-01-02T00:00:00Z","last":\
-                {"ended":"2026-01-01T00:05:00Z","objects":5,"noncurrent":4,"deleteMarkers":3,"uploads":2}}""";
+                {"ended":"2026-01-01T00:05:00Z","objects":5,"noncurrent":4,"deleteMarkers":3,"uploads":2,"transitions":1}}""";
         assertThat(run("lifecycle", "status")).isZero();
         assertThat(out.toString())
                 .contains("lifecycle expiring")
                 .contains("buckets   3 with rules; pending: photos, logs")
                 .contains("last run  ended 2026-01-01T00:05:00Z, expired 5 objects, 4 noncurrent versions,"
-                        + " 3 delete markers, 2 uploads");
+                        + " 3 delete markers, 2 uploads; transitioned 1 version");
         response = response.replace("\"midnight", "\"waitingBuckets\":3,\"midnight");
         assertThat(run("lifecycle", "status")).isZero();
         assertThat(out.toString()).contains("pending: photos, logs ... and 1 more bucket");

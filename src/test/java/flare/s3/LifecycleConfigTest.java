@@ -252,7 +252,7 @@ class LifecycleConfigTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "<Days>1</Days> | GLACIER | 501 | not enabled in flare.s3.storage-classes",
+                "<Days>1</Days> | GLACIER | 501 | Add the class to flare.s3.storage-classes",
                 "<Days>1</Days> | WARM-TIER | 501 | no remote tiers",
                 "<Days>3</Days> | STANDARD_IA | 400 | must come before",
                 "<Days>-1</Days> | STANDARD_IA | 400 | between 0 and",

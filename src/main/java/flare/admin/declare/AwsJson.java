@@ -101,9 +101,13 @@ final class AwsJson {
      */
     static String toXml(String root, String json) {
         ObjectNode document = parse(root, json);
-        document.remove(MINIMUM_SIZE_HEADER);
+        boolean hasMinimumSize = document.remove(MINIMUM_SIZE_HEADER) != null;
         AwsJson converter = new AwsJson(root.equals(RuleDocuments.NOTIFICATION_ROOT) ? NOTIFICATION_NAMES : Map.of());
         converter.writeObject(root, document, "");
+        if (hasMinimumSize && converter.out.indexOf("Transition>") >= 0) {
+            throw new IllegalArgumentException(MINIMUM_SIZE_HEADER + " is not supported in a file. Remove it. To keep"
+                    + " small objects on the SSDs, filter the transitions by ObjectSizeGreaterThan");
+        }
         return converter.out.toString();
     }
 

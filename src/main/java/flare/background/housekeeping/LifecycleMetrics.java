@@ -4,6 +4,7 @@ import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.util.EnumMap;
+import java.util.EnumSet;
 import java.util.Map;
 
 /** Lifecycle metrics. They cover only the work that this process did as Raft leader. */
@@ -13,7 +14,8 @@ final class LifecycleMetrics {
         OBJECT("object", "ExpireObject"),
         NONCURRENT("noncurrent", "ExpireNoncurrentVersion"),
         MARKER("delete-marker", "ExpireDeleteMarker"),
-        UPLOAD("upload", "ExpireUpload");
+        UPLOAD("upload", "ExpireUpload"),
+        TRANSITION("transition", "TransitionObject");
 
         final String label;
         final String auditOperation;
@@ -24,19 +26,24 @@ final class LifecycleMetrics {
         }
     }
 
-    private final Map<Kind, Counter> expired = new EnumMap<>(Kind.class);
+    private final Map<Kind, Counter> done = new EnumMap<>(Kind.class);
     private final Counter read;
     private volatile double lastEndSeconds = Double.NaN;
 
     LifecycleMetrics(MeterRegistry metrics) {
-        for (Kind kind : Kind.values()) {
-            expired.put(
+        for (Kind kind : EnumSet.complementOf(EnumSet.of(Kind.TRANSITION))) {
+            done.put(
                     kind,
                     Counter.builder("flare.lifecycle.expired")
                             .description("Versions, delete markers and uploads removed by lifecycle rules")
                             .tag("kind", kind.label)
                             .register(metrics));
         }
+        done.put(
+                Kind.TRANSITION,
+                Counter.builder("flare.lifecycle.transitions")
+                        .description("Versions transitioned by lifecycle rules")
+                        .register(metrics));
         read = Counter.builder("flare.lifecycle.read")
                 .description("Versions examined as candidates for expiration")
                 .register(metrics);
@@ -45,8 +52,8 @@ final class LifecycleMetrics {
                 .register(metrics);
     }
 
-    void expired(Kind kind) {
-        Counter counter = expired.get(kind);
+    void count(Kind kind) {
+        Counter counter = done.get(kind);
         if (counter != null) {
             counter.increment();
         }

@@ -42,8 +42,9 @@ public record LifecycleReport(
         }
     }
 
-    /** The end time of a completed pass, and the number of items of each kind that it removed. */
-    public record Pass(String ended, long objects, long noncurrent, long deleteMarkers, long uploads) {
+    /** The end time of a completed pass, and the number of items of each kind that it removed or transitioned. */
+    public record Pass(
+            String ended, long objects, long noncurrent, long deleteMarkers, long uploads, long transitions) {
 
         private static final String ENDED = "ended";
 
@@ -62,7 +63,8 @@ public record LifecycleReport(
                     cursor.number(Kind.OBJECT.label),
                     cursor.number(Kind.NONCURRENT.label),
                     cursor.number(Kind.MARKER.label),
-                    cursor.number(Kind.UPLOAD.label));
+                    cursor.number(Kind.UPLOAD.label),
+                    cursor.number(Kind.TRANSITION.label));
         }
     }
 

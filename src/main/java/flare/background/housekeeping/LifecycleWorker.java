@@ -286,7 +286,7 @@ final class LifecycleWorker implements Worker {
             // Use one command per upload, because an upload can have thousands of parts to free.
             metadata.submit(new Command.ExpireUploads(
                     List.of(upload.id()), upload.createdBeforeMillis(), term, upload.rules()));
-            recordExpired(current, Kind.UPLOAD, upload.key(), upload.id().toString(), upload.rule());
+            record(current, Kind.UPLOAD, upload.key(), upload.id().toString(), upload.rule());
         }
         return due.size() < batch ? endPass(current) : paced(due.size());
     }
@@ -305,30 +305,18 @@ final class LifecycleWorker implements Worker {
 
     private void recordExpired(Pass current, Query.DueVersion version) {
         Command.Expiry expiry = version.expiry();
-        if (expiry.storageClass().isPresent()) {
-            recordTransition(current, version, expiry.storageClass().get());
-            return;
-        }
-        Kind kind = version.deleteMarker() ? Kind.MARKER : expiry.successor() == 0 ? Kind.OBJECT : Kind.NONCURRENT;
-        recordExpired(current, kind, expiry.key(), version.id().toString(), version.rule());
+        Kind removed = version.deleteMarker() ? Kind.MARKER : expiry.successor() == 0 ? Kind.OBJECT : Kind.NONCURRENT;
+        Kind kind = expiry.storageClass().isPresent() ? Kind.TRANSITION : removed;
+        record(current, kind, expiry.key(), version.id().toString(), version.rule());
     }
 
-    private void recordExpired(Pass current, Kind kind, ObjectKey key, String version, String rule) {
+    private void record(Pass current, Kind kind, ObjectKey key, String version, String rule) {
         expired++;
         counts.merge(kind, 1L, Long::sum);
-        metrics.expired(kind);
+        metrics.count(kind);
         AuditField field = kind == Kind.UPLOAD ? AuditField.UPLOAD_ID : AuditField.VERSION_ID;
         beginAudit(current, kind.auditOperation, key, rule).set(field, version).finish();
-        log(current, "expired " + kind.label, key, version, rule);
-    }
-
-    private void recordTransition(Pass current, Query.DueVersion version, String storageClass) {
-        expired++;
-        ObjectKey key = version.expiry().key();
-        beginAudit(current, "TransitionObject", key, version.rule())
-                .set(AuditField.VERSION_ID, version.id().toString())
-                .finish();
-        log(current, "transitioned to " + storageClass, key, version.id().toString(), version.rule());
+        log(current, kind == Kind.TRANSITION ? "transitioned" : "expired " + kind.label, key, version, rule);
     }
 
     private AuditEntry beginAudit(Pass current, String operation, ObjectKey key, String rule) {

@@ -34,7 +34,7 @@ final class LifecycleTranslation {
                     .filter(child -> !TRANSITIONS.contains(child.name()))
                     .toList();
             if (kept.size() < rule.children().size()) {
-                notes.difference("The transitions of " + name + " are left out, because Flare has no tiers");
+                notes.difference("The transitions of " + name + " are left out, because Flare has no remote tiers");
                 if (kept.stream().noneMatch(child -> ACTIONS.contains(child.name()))) {
                     continue;
                 }

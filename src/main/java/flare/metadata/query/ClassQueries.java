@@ -3,7 +3,6 @@ package flare.metadata.query;
 import flare.metadata.ClusterSettings;
 import flare.metadata.HandlerTable;
 import flare.metadata.Query;
-import flare.metadata.rows.BlobRows;
 import flare.metadata.rows.ClassRows;
 import flare.metadata.rows.Family;
 import flare.metadata.rows.Keys;
@@ -45,10 +44,7 @@ final class ClassQueries {
     private Boolean isIn(Query.IsInClass query) {
         ClusterSettings settings = classes.settings();
         ExtentsRow extents = rows.readOr(Family.EXTENTS, Keys.number(query.version()), ExtentsRow.getDefaultInstance());
-        return extents.getSlicesList().stream()
-                .filter(slice -> !slice.hasInline())
-                .map(slice -> BlobRows.row(rows, BlobRows.latest(rows, BlobRows.blobOf(slice))))
-                .map(blob -> DiskClass.ofField(blob.getDiskClass()))
+        return classes.classesOf(extents)
                 .flatMap(now -> extents.getTransitioned() ? Stream.of(now, DiskClass.HDD) : Stream.of(now))
                 .allMatch(kind -> settings.resolve(kind) == query.diskClass());
     }

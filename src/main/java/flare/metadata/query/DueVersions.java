@@ -3,6 +3,7 @@ package flare.metadata.query;
 import flare.metadata.Command;
 import flare.metadata.Query;
 import flare.metadata.codec.ValueCodec;
+import flare.metadata.rows.ClassRows;
 import flare.metadata.rows.Family;
 import flare.metadata.rows.Keys;
 import flare.metadata.rows.MetaRows;
@@ -64,7 +65,7 @@ final class DueVersions {
                         numbered.map(Query.NumberedRules::number).orElse(0L));
         this.processedUntil = lifecycles.processedUntil(bucket);
         this.hasTransitions =
-                numbered.flatMap(known -> known.rules().transitions().findAny()).isPresent();
+                numbered.filter(known -> known.rules().hasTransitions()).isPresent();
         this.hasOlderVersions = lifecycles.hasOlderVersions(bucket);
     }
 
@@ -202,7 +203,8 @@ final class DueVersions {
         String stored = StorageClasses.of(ValueCodec.decode(row.getAttributes()));
         Optional<Instant> since = Optional.ofNullable(successor).map(DueVersions::written);
         rules.transitionOf(version(key, row), since, newer, list.midnight(), days)
-                .filter(match -> StorageClasses.isColder(match.action().storageClass(), stored))
+                .filter(match -> StorageClasses.isColder(match.action().storageClass(), stored)
+                        || new ClassRows(rows).needsMove(row.getVersion()))
                 .ifPresent(match -> put(
                         row,
                         match.rule(),

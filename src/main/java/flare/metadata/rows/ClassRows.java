@@ -2,6 +2,7 @@ package flare.metadata.rows;
 
 import flare.metadata.ClusterSettings;
 import flare.metadata.codec.ValueCodec;
+import flare.metadata.wire.ExtentsRow;
 import flare.metadata.wire.NodeRow;
 import flare.metadata.wire.UsageRow;
 import flare.model.DiskClass;
@@ -10,6 +11,7 @@ import flare.model.FlareException;
 import flare.model.NodeState;
 import flare.model.text.Plurals;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** Decides whether a disk class can store data as safely as the default class. */
 public record ClassRows(RowReader rows) {
@@ -66,6 +68,27 @@ public record ClassRows(RowReader rows) {
                                                 .getCopies()
                                         > 0)
                 .contains(true);
+    }
+
+    /**
+     * Returns true if a version is on the SSDs and is not marked for the hard disks yet. Its first blob decides, because
+     * it can have thousands.
+     */
+    public boolean needsMove(long version) {
+        ExtentsRow extents = rows.readOr(Family.EXTENTS, Keys.number(version), ExtentsRow.getDefaultInstance());
+        ClusterSettings settings = settings();
+        return !extents.getTransitioned()
+                && classesOf(extents)
+                        .limit(1)
+                        .anyMatch(kind -> settings.resolve(kind) != settings.resolve(DiskClass.HDD));
+    }
+
+    /** Returns the class of each blob, or of its latest successor. */
+    public Stream<DiskClass> classesOf(ExtentsRow extents) {
+        return extents.getSlicesList().stream()
+                .filter(slice -> !slice.hasInline())
+                .map(slice -> BlobRows.row(rows, BlobRows.latest(rows, BlobRows.blobOf(slice))))
+                .map(blob -> DiskClass.ofField(blob.getDiskClass()));
     }
 
     /** Lists the nodes of a class. LOST nodes count, because they are expected to return or be replaced. */

@@ -47,22 +47,25 @@ final class Transitions {
         classes.require(DiskClass.HDD);
     }
 
-    /** Returns false if the version already has this storage class or a colder one. */
+    /**
+     * Returns false if nothing changes. A version can have the storage class but still be on the SSDs, if it was written
+     * before the store had hard disks.
+     */
     boolean apply(BucketId bucket, ObjectKey key, ObjectRow row, String storageClass) {
-        ObjectAttributes old = ValueCodec.decode(row.getAttributes());
-        if (row.getDeleteMarker() || !StorageClasses.isColder(storageClass, StorageClasses.of(old))) {
+        if (row.getDeleteMarker()) {
             return false;
         }
-        Map<String, String> headers = new HashMap<>(old.headers());
-        headers.put(StorageClasses.HEADER, storageClass);
-        ObjectRow changed = row.toBuilder()
-                .setAttributes(ValueCodec.encode(new ObjectAttributes(old.contentType(), headers, old.userMetadata())))
-                .build();
-        ObjectRow current = versions.current(bucket, key);
-        if (current != null && current.getVersion() == row.getVersion()) {
-            batch.put(Family.OBJECT, Keys.object(bucket, key), changed);
-        } else {
-            batch.put(Family.VERSION, Keys.version(bucket, key.bytes(), row.getVersion()), changed);
+        ObjectAttributes old = ValueCodec.decode(row.getAttributes());
+        if (StorageClasses.isColder(storageClass, StorageClasses.of(old))) {
+            Map<String, String> headers = new HashMap<>(old.headers());
+            headers.put(StorageClasses.HEADER, storageClass);
+            ObjectAttributes changed = new ObjectAttributes(old.contentType(), headers, old.userMetadata());
+            put(
+                    bucket,
+                    key,
+                    row.toBuilder().setAttributes(ValueCodec.encode(changed)).build());
+        } else if (!new ClassRows(batch).needsMove(row.getVersion())) {
+            return false;
         }
         ExtentsRow extents =
                 batch.readOr(Family.EXTENTS, Keys.number(row.getVersion()), ExtentsRow.getDefaultInstance());
@@ -74,5 +77,14 @@ final class Transitions {
             workers.control(new Command.ControlWorker(WorkerCursor.TRANSITION, Command.WorkerAction.START));
         }
         return true;
+    }
+
+    private void put(BucketId bucket, ObjectKey key, ObjectRow row) {
+        ObjectRow current = versions.current(bucket, key);
+        if (current != null && current.getVersion() == row.getVersion()) {
+            batch.put(Family.OBJECT, Keys.object(bucket, key), row);
+        } else {
+            batch.put(Family.VERSION, Keys.version(bucket, key.bytes(), row.getVersion()), row);
+        }
     }
 }

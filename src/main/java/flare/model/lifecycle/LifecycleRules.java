@@ -19,13 +19,20 @@ import java.util.stream.Stream;
  * A bucket's lifecycle rules. Computes when a version or upload expires, without reading a clock or any state. If
  * several rules match, the earliest time wins.
  *
- * @param minimumSize the minimum object size for transitions. It has no effect and is only returned to clients
+ * @param minimumSize the value of S3's header for the minimum size of transitions, or {@link #NO_MINIMUM_SIZE}
  */
 public record LifecycleRules(List<LifecycleRule> rules, String minimumSize) {
 
     public static final int MAX_RULES = 1000;
 
     public static final String DEFAULT_MINIMUM_SIZE = "all_storage_classes_128K";
+
+    /** Like the default, but objects of any size can go to GLACIER and DEEP_ARCHIVE. */
+    public static final String MINIMUM_SIZE_BY_CLASS = "varies_by_storage_class";
+
+    public static final String NO_MINIMUM_SIZE = "";
+
+    private static final long MINIMUM_BYTES = 128 * 1024;
 
     public LifecycleRules {
         rules = List.copyOf(rules);
@@ -98,11 +105,24 @@ public record LifecycleRules(List<LifecycleRule> rules, String minimumSize) {
                         && rule.filter().matches(version.key(), version.size(), version.tags()))
                 .flatMap(rule -> rule.transitions().stream().map(action -> new DueTransition(action, rule)))
                 .filter(due -> due.action.noncurrent() == noncurrentSince.isPresent()
+                        && (version.size() >= MINIMUM_BYTES || allowsSmallObjects(due))
                         && newer >= due.action.newerKept().orElse(0)
                         && !at(due.action.days(), due.action.date(), from, days)
                                 .orElseThrow()
                                 .isAfter(midnight))
                 .max(Comparator.comparingInt(due -> StorageClasses.COLD.indexOf(due.action.storageClass())));
+    }
+
+    /** As in S3, a size filter takes the place of the minimum size. */
+    private boolean allowsSmallObjects(DueTransition due) {
+        return due.rule.filter().isBySize()
+                || minimumSize.equals(NO_MINIMUM_SIZE)
+                || (minimumSize.equals(MINIMUM_SIZE_BY_CLASS)
+                        && StorageClasses.isColder(due.action.storageClass(), "GLACIER_IR"));
+    }
+
+    public boolean hasTransitions() {
+        return transitions().findAny().isPresent();
     }
 
     /** Lists the transitions of all rules, including disabled ones. */

@@ -32,7 +32,7 @@ import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 public final class LifecycleHandlers {
 
     private static final Set<String> MINIMUM_SIZES =
-            Set.of(LifecycleRules.DEFAULT_MINIMUM_SIZE, "varies_by_storage_class");
+            Set.of(LifecycleRules.DEFAULT_MINIMUM_SIZE, LifecycleRules.MINIMUM_SIZE_BY_CLASS);
 
     private final BucketService service;
     private final BucketHandlers buckets;
@@ -55,27 +55,44 @@ public final class LifecycleHandlers {
                 .thenApply(found -> {
                     LifecycleRules rules = found.orElseThrow(
                             () -> S3Errors.notConfigured(Fault.NO_LIFECYCLE, name, "lifecycle configuration"));
-                    return Responses.xml(200, LifecycleXml.write(rules)).addHeader(minimumSize(rules));
+                    return Responses.xml(200, LifecycleXml.write(rules)).addHeaders(minimumSize(rules));
                 });
     }
 
     public CompletionStage<HttpResponse> put(BucketRef name, AuthorizedRequest request) {
-        String minimumSize =
-                request.head().headers().first(HeaderList.TRANSITION_SIZE).orElse(LifecycleRules.DEFAULT_MINIMUM_SIZE);
+        Optional<String> requested = request.head().headers().first(HeaderList.TRANSITION_SIZE);
+        String minimumSize = requested.orElse(LifecycleRules.DEFAULT_MINIMUM_SIZE);
         if (!MINIMUM_SIZES.contains(minimumSize)) {
             throw new FlareException(
                     Fault.INVALID_REQUEST,
                     HeaderList.TRANSITION_SIZE + " must be one of " + MINIMUM_SIZES + ", but is '" + minimumSize + "'");
         }
         return bodies.read(request).thenCompose(document -> {
-            LifecycleRules rules =
+            LifecycleRules parsed =
                     LifecycleXml.parse(document, minimumSize, minio.has(MinioBehavior.Rule.LIFECYCLE_FORMS));
-            rules.transitions().forEach(action -> requireEnabled(action.storageClass()));
+            parsed.transitions().forEach(action -> requireEnabled(action.storageClass()));
             return buckets.withBucket(
-                            name,
-                            bucket -> service.when(name.condition()).setLifecycle(bucket.id(), Optional.of(rules)))
-                    .thenApply(done -> Responses.empty(200).addHeader(minimumSize(rules)));
+                    name,
+                    bucket -> (requested.isEmpty() && parsed.hasTransitions()
+                                    ? withStoredMinimumSize(bucket.id(), parsed)
+                                    : CompletableFuture.completedStage(parsed))
+                            .thenCompose(rules -> service.when(name.condition())
+                                    .setLifecycle(bucket.id(), Optional.of(rules))
+                                    .thenApply(_ -> Responses.empty(200).addHeaders(minimumSize(rules)))));
         });
+    }
+
+    /**
+     * Unlike S3, MinIO and Ceph transition objects of any size, so a minimum applies only on request. It then survives
+     * edits by clients that do not know the header.
+     */
+    private CompletionStage<LifecycleRules> withStoredMinimumSize(BucketId bucket, LifecycleRules parsed) {
+        return service.lifecycle(bucket)
+                .thenApply(stored -> new LifecycleRules(
+                        parsed.rules(),
+                        stored.filter(LifecycleRules::hasTransitions)
+                                .map(LifecycleRules::minimumSize)
+                                .orElse(LifecycleRules.NO_MINIMUM_SIZE)));
     }
 
     private void requireEnabled(String storageClass) {
@@ -83,7 +100,8 @@ public final class LifecycleHandlers {
             throw new FlareException(
                     Fault.NOT_IMPLEMENTED,
                     "Transitions to " + storageClass
-                            + " are not enabled in flare.s3.storage-classes. Use STANDARD_IA instead");
+                            + " are not enabled. Add the class to flare.s3.storage-classes, which is "
+                            + storageClasses);
         }
     }
 
@@ -94,8 +112,10 @@ public final class LifecycleHandlers {
     }
 
     /** Returns the header for the minimum transition size. Terraform polls until it has the expected value. */
-    private static HttpHeader minimumSize(LifecycleRules rules) {
-        return RawHeader.create(HeaderList.TRANSITION_SIZE, rules.minimumSize());
+    private static List<HttpHeader> minimumSize(LifecycleRules rules) {
+        return rules.minimumSize().equals(LifecycleRules.NO_MINIMUM_SIZE)
+                ? List.of()
+                : List.of(RawHeader.create(HeaderList.TRANSITION_SIZE, rules.minimumSize()));
     }
 
     /** Adds {@code x-amz-expiration} if a rule expires the object. Omits the header if the rules cannot be read. */

@@ -63,6 +63,11 @@ final class TransitionXml {
 
     private static String storageClass(XmlElement action) {
         String name = action.value("StorageClass");
+        if (name.equals(StorageClasses.STANDARD)) {
+            throw new FlareException(
+                    Fault.NOT_IMPLEMENTED,
+                    "Transitions go only to colder storage classes. To return an object to STANDARD, copy it onto itself");
+        }
         if (!StorageClasses.COLD.contains(name)) {
             throw new FlareException(
                     Fault.NOT_IMPLEMENTED,

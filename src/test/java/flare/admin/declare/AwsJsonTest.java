@@ -28,6 +28,14 @@ class AwsJsonTest {
                         + "</Rule></LifecycleConfiguration>");
     }
 
+    @Test
+    void rejectsAMinimumSizeThatWouldAffectATransition() {
+        assertThatThrownBy(() -> lifecycle("""
+                        {'TransitionDefaultMinimumObjectSize': 'all_storage_classes_128K', 'Rules': [
+                          {'Filter': {}, 'Transitions': [{'Days': 1, 'StorageClass': 'STANDARD_IA'}]}]}
+                        """)).hasMessageContaining("ObjectSizeGreaterThan");
+    }
+
     /** XML cannot express these mistakes, so the server would see a valid rule that covers more objects. */
     @ParameterizedTest
     @CsvSource(

@@ -130,7 +130,7 @@ final class IdleWork implements BackgroundWork {
                 List.of("photos"),
                 1,
                 "2026-01-02T00:00:00Z",
-                new LifecycleReport.Pass("2026-01-01T00:05:00Z", 5, 4, 3, 2)));
+                new LifecycleReport.Pass("2026-01-01T00:05:00Z", 5, 4, 3, 2, 1)));
     }
 
     @Override

@@ -19,6 +19,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class LifecycleRulesTest {
 
@@ -33,6 +35,34 @@ class LifecycleRulesTest {
         assertThat(current(expiring(ALL, 1), version())).contains(Instant.parse("2026-01-17T00:00:00Z"));
         assertThat(DAYS.after(Instant.parse("2026-01-15T00:00:00Z"), 1)).isEqualTo("2026-01-17T00:00:00Z");
         assertThat(DAYS.after(Instant.parse("2026-01-14T23:59:59.999Z"), 1)).isEqualTo("2026-01-16T00:00:00Z");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "all_storage_classes_128K, GLACIER, 131071, false, false",
+        "all_storage_classes_128K, GLACIER, 131072, false, true",
+        "all_storage_classes_128K, GLACIER, 100, true, true",
+        "varies_by_storage_class, GLACIER_IR, 100, false, false",
+        "varies_by_storage_class, GLACIER, 100, false, true",
+        "'', STANDARD_IA, 100, false, true"
+    })
+    void transitionsObeyTheMinimumSize(String minimum, String storageClass, long size, boolean bySize, boolean due) {
+        Filter filter =
+                bySize ? new Filter(Form.SINGLE, Optional.empty(), Map.of(), Optional.of(10L), Optional.empty()) : ALL;
+        var action =
+                new LifecycleRule.Transition(storageClass, false, Optional.of(0), Optional.empty(), Optional.empty());
+        var rule = new LifecycleRule(
+                "cold", true, filter, Optional.empty(), Optional.empty(), Optional.empty(), false, List.of(action));
+
+        var found = new LifecycleRules(List.of(rule), minimum)
+                .transitionOf(
+                        new Version(KEY, size, Map.of(), WRITTEN),
+                        Optional.empty(),
+                        0,
+                        Instant.parse("2026-02-01T00:00:00Z"),
+                        DAYS);
+
+        assertThat(found.isPresent()).isEqualTo(due);
     }
 
     @Test
