@@ -73,7 +73,8 @@ record LayoutPlan(List<NodeStatus> leaving, List<String> settings, boolean recod
         List<String> steps = new ArrayList<>();
         if (!leaving.isEmpty()) {
             steps.add("move "
-                    + Text.bytes(leaving.stream().mapToLong(NodeStatus::bytes).sum()) + " off the data nodes "
+                    + Text.bytes(leaving.stream().mapToLong(NodeStatus::bytes).sum())
+                    + (leaving.size() == 1 ? " off data node " : " off the data nodes ")
                     + leaving.stream().map(node -> Integer.toString(node.id())).collect(Collectors.joining(", ")));
         }
         if (!settings.isEmpty()) {

@@ -22,7 +22,7 @@ final class SettingNames {
     /** The settings that decide where data is stored, how it is protected, or who has access to it. */
     private static final Pattern CRITICAL = Pattern.compile(String.join(
             "|",
-            "roles|data-dir|disks|metadata-dirs|data\\.(dirs|require-mounts)|data-nodes|peers|raft\\.(peers?|join)",
+            "roles|data-dir|((hdd|ssd)-)?disks|metadata-dirs|data\\.(dirs|require-mounts)|data-nodes|peers|raft\\.(peers?|join)",
             "copies|coding|failure-domain|write-quorum|backup\\..*|encryption\\..*",
             "(admin\\.)?bind|cluster-secret(-file)?|admin\\.token.*|console\\.enabled|declare\\.file|oidc\\..*",
             "(nodes-tls|http\\.tls)\\.(auto|ca|certificate|key)|http\\.(trusted-proxies|proxy-header)",

@@ -45,13 +45,14 @@ public record ClusterSettings(
         return declared.isPresent() && declared.get().kind() == kind ? kind : DiskClass.DEFAULT;
     }
 
-    /** Returns the settings for writing to disks of a kind. A class never survives fewer failures than the copies. */
+    /** Returns the settings for writing to disks of a kind. New data survives as many failures there as in the default class. */
     public ClusterSettings in(DiskClass kind) {
         if (resolve(kind) == DiskClass.DEFAULT) {
             return this;
         }
-        Optional<Coding> scheme =
-                declared.flatMap(DeclaredClass::scheme).filter(own -> own.parity() >= wantedCopies - 1);
+        int tolerated =
+                Math.min(wantedCopies - 1, coding.scheme().map(Coding::parity).orElse(wantedCopies));
+        Optional<Coding> scheme = declared.flatMap(DeclaredClass::scheme).filter(own -> own.parity() >= tolerated);
         return new ClusterSettings(
                 wantedCopies,
                 chunkBytes,

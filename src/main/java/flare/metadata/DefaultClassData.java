@@ -25,8 +25,8 @@ public record DefaultClassData(long storedBytes, Map<Coding, Long> codedBytes) {
         }
         Optional<Coding> own = settings.coding().scheme();
         Map<Coding, Long> coded = new HashMap<>(stripes.bytesByScheme());
-        settings.declared()
-                .get()
+        settings.in(settings.declared().get().kind())
+                .coding()
                 .scheme()
                 .filter(other -> !own.equals(Optional.of(other)))
                 .ifPresent(coded::remove);

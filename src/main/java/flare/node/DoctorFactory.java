@@ -168,6 +168,7 @@ final class DoctorFactory {
                 () -> data.listedDisks().stream().map(DoctorFactory::listedDisk).toList(),
                 settings.node()::classOf,
                 system.dispatchers().lookup(DispatcherSelector.blocking())));
+        checks.add(DiskClassCheck.ofSize(services.metadata()));
         checks.add(new RaftCheck(
                 services.metadata(),
                 settings.raft().bootstrapsAlone(),

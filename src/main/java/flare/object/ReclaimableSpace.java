@@ -67,7 +67,7 @@ public final class ReclaimableSpace {
                 .handle((bytes, unreadable) -> unreadable == null && expected(bytes) >= Math.max(1, writeBytes)
                         ? new FlareException(
                                         Fault.SLOW_DOWN,
-                                        "The server's disks are full, and it is freeing the space of deleted objects."
+                                        "The disks for this object are full, and the server is freeing the space of deleted objects."
                                                 + " Try again in a few seconds.",
                                         error)
                                 .shownToClients()

@@ -26,6 +26,8 @@ class StrayVariablesTest {
         "FLARE_ENCRYPTION_KEY_FILE, -Dflare.encryption.key-file=VALUE",
         "FLARE_NEW_BUCKETS, -Dflare.encryption.new-buckets=VALUE",
         "FLARE_DISK, FLARE_DISKS",
+        "FLARE_HDD_DISK, FLARE_HDD_DISKS",
+        "FLARE_SSD_DISK, FLARE_SSD_DISKS",
         "FLARE_DATADIR, FLARE_DATA_DIR",
         "FLARE_DATA, FLARE_DATA_DIR",
         "FLARE_ADMIN_PASSWORD, FLARE_ROOT_SECRET_KEY",

@@ -41,6 +41,12 @@ class DiskClassesTest {
             <NoncurrentVersionTransition><NoncurrentDays>1</NoncurrentDays><StorageClass>GLACIER_IR</StorageClass>\
             </NoncurrentVersionTransition></Rule></LifecycleConfiguration>""";
 
+    private static final String MINIMUM_SIZE = "x-amz-transition-default-minimum-object-size";
+    private static final byte[] ALL_COLD = """
+            <LifecycleConfiguration><Rule><Filter/><Status>Enabled</Status>
+            <Transition><Days>0</Days><StorageClass>STANDARD_IA</StorageClass></Transition></Rule></LifecycleConfiguration>
+            """.getBytes(StandardCharsets.UTF_8);
+
     @TempDir
     private Path root;
 
@@ -178,6 +184,46 @@ class DiskClassesTest {
     }
 
     @Test
+    void aRuleMovesEarlierColdObjectsAndObeysARequestedMinimumSize() throws Exception {
+        start(0, "");
+        put("/object/labeled", LARGE, STORAGE_CLASS, "GLACIER_IR");
+        put("/object/small", 50_000);
+        put("/object/large", SMALL);
+        server.close();
+        start(3);
+        await().atMost(LIMIT).untilAsserted(() -> assertThat(command("status")).contains("hdd: 3 disks, 2+1"));
+
+        HttpResponse<byte[]> set = send("PUT", "/object?lifecycle", ALL_COLD, MINIMUM_SIZE, "all_storage_classes_128K");
+        assertThat(set.statusCode()).isEqualTo(200);
+        await().atMost(LIMIT).untilAsserted(() -> {
+            assertThat(classesOf("/object/labeled")).containsExactly("hdd");
+            assertThat(classesOf("/object/large")).containsExactly("hdd");
+        });
+        assertThat(header(send("HEAD", "/object/labeled", new byte[0]), STORAGE_CLASS))
+                .isEqualTo("GLACIER_IR");
+        assertThat(header(send("HEAD", "/object/small", new byte[0]), STORAGE_CLASS))
+                .isEmpty();
+        assertThat(server.admin("/metrics").body()).contains("flare_lifecycle_transitions_total 2.0");
+
+        assertThat(header(send("PUT", "/object?lifecycle", ALL_COLD), MINIMUM_SIZE))
+                .isEqualTo("all_storage_classes_128K");
+        send("DELETE", "/object?lifecycle", new byte[0]);
+        send("PUT", "/object?lifecycle", ALL_COLD);
+        assertThat(send("GET", "/object?lifecycle", new byte[0]).headers().firstValue(MINIMUM_SIZE))
+                .isEmpty();
+        await().atMost(LIMIT)
+                .untilAsserted(() -> assertThat(classesOf("/object/small")).containsExactly("hdd"));
+        assertThat(server.admin("/metrics").body()).contains("flare_lifecycle_transitions_total 3.0");
+
+        server.close();
+        start(4, "");
+        await().atMost(LIMIT)
+                .untilAsserted(
+                        () -> assertThat(server.command("status").output()).contains("hdd4 is not added"));
+        assertThat(server.command("status").output()).contains("ssd (default): 3 disks");
+    }
+
+    @Test
     void refusesAClassWithTooFewDisks() throws Exception {
         start(2);
 
@@ -189,6 +235,7 @@ class DiskClassesTest {
                 .contains("needs 3 disks");
         assertThat(server.command("bucket", "set", "object", "class", "tape").output())
                 .contains("ssd, hdd or none");
+        assertThat(server.command("doctor").output()).contains("The class hdd needs 3 disks");
     }
 
     @Test
@@ -220,11 +267,17 @@ class DiskClassesTest {
     }
 
     private void start(int hardDisks) {
+        start(hardDisks, "flare.hdd-disks = \"%s/hdd{1...%d}\"".formatted(root, hardDisks));
+    }
+
+    private void start(int hardDisks, String declaration) {
+        String hard = hardDisks == 0 ? "" : "\"%s/hdd{1...%d}\", ".formatted(root, hardDisks);
         server = new EmbeddedServer(root.resolve("data"), """
-                flare.disks = ["%1$s/hdd{1...%2$d}", "%1$s/ssd{1...3}"], flare.hdd-disks = "%1$s/hdd{1...%2$d}"
+                flare.disks = [%s"%s/ssd{1...3}"]
+                %s
                 flare { data.disk-check-interval = 100ms, data.disk-check-timeout = 1m, repair.interval = 200ms, lifecycle.day = 1s }
                 flare { health.interval = 200ms, health.timeout = 30s, session.renew-every = 200ms, raft.read-timeout = 30s }
-                """.formatted(root, hardDisks));
+                """.formatted(hard, root, declaration));
         await().atMost(LIMIT).until(() -> server.admin("/health/ready").statusCode() == 200);
     }
 

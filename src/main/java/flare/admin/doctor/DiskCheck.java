@@ -1,5 +1,6 @@
 package flare.admin.doctor;
 
+import flare.model.ByteSize;
 import flare.telemetry.SyncTimes;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -152,8 +153,7 @@ public final class DiskCheck implements Check {
 
     static Finding space(CheckedDirectory checked, long freeBytes, long totalBytes) {
         double share = totalBytes == 0 ? 0 : (double) freeBytes / totalBytes;
-        String value =
-                String.format(Locale.ROOT, "%.1f %% of %d GiB free", share * 100, Math.round(totalBytes / 0x1p30));
+        String value = String.format(Locale.ROOT, "%.1f %% of %s free", share * 100, new ByteSize(totalBytes).format());
         if (share >= 2 * checked.reserve()) {
             return Finding.ok(SPACE, subject(checked), value);
         }

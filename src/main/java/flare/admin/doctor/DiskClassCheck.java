@@ -1,6 +1,10 @@
 package flare.admin.doctor;
 
+import flare.metadata.Metadata;
+import flare.metadata.Query;
 import flare.model.DiskClass;
+import flare.model.Fault;
+import flare.model.FlareException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -11,11 +15,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/** Suggests disk classes if the kernel reports both hard disks and SSDs among the listed disks. Silent otherwise. */
+/** Checks that hard disks and SSDs are in separate classes, and that a declared class is usable. Silent otherwise. */
 public final class DiskClassCheck {
 
     private static final String NAME = "classes";
@@ -28,6 +34,34 @@ public final class DiskClassCheck {
                 NAME,
                 () -> CompletableFuture.supplyAsync(
                         () -> findings(disks.get(), declared, Path.of("/sys/block")), blocking));
+    }
+
+    /** Warns if the declared class refuses writes because it has too few disks. */
+    public static Check ofSize(Metadata metadata) {
+        return Check.of(
+                NAME,
+                () -> metadata.read(new Query.GetCluster())
+                        .thenCompose(cluster -> cluster.flatMap(
+                                        state -> state.settings().declared())
+                                .map(declared -> checkSize(metadata, declared.kind()))
+                                .orElseGet(() -> CompletableFuture.completedStage(List.of()))));
+    }
+
+    private static CompletionStage<List<Finding>> checkSize(Metadata metadata, DiskClass kind) {
+        return metadata.read(new Query.RequireClass(kind)).handle((_, failure) -> {
+            if (failure == null) {
+                return List.of();
+            }
+            if (FlareException.unwrap(failure) instanceof FlareException refusal
+                    && refusal.fault() == Fault.INVALID_REQUEST) {
+                return List.of(Finding.warn(
+                        NAME,
+                        kind.label(),
+                        String.valueOf(refusal.getMessage()),
+                        "Add disks to the class. Until then, uploads that select it fail"));
+            }
+            throw new CompletionException(failure);
+        });
     }
 
     static List<Finding> findings(List<ListedDisksCheck.Disk> disks, Function<Path, DiskClass> declared, Path devices) {

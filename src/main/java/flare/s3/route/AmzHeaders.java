@@ -75,7 +75,9 @@ public final class AmzHeaders {
                 .ifPresent(name -> {
                     throw new FlareException(
                                     Fault.INVALID_STORAGE_CLASS,
-                                    "The storage class '" + name + "' is not enabled in flare.s3.storage-classes")
+                                    "The storage class '" + name
+                                            + "' is neither STANDARD nor in flare.s3.storage-classes, which is "
+                                            + storageClasses)
                             .with("StorageClassRequested", name);
                 });
     }

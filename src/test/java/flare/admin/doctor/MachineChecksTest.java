@@ -89,7 +89,7 @@ class MachineChecksTest {
                 new CheckedDirectory("metadata", directory, "flare.raft.reserve", 0.05), free << 30, 100L << 30);
 
         assertThat(finding.severity()).isEqualTo(severity);
-        assertThat(finding.value()).isEqualTo(free + ".0 % of 100 GiB free");
+        assertThat(finding.value()).isEqualTo(free + ".0 % of 100.0 GiB free");
         assertThat(finding.wayOut() == null).isEqualTo(severity == Severity.OK);
     }
 

@@ -71,6 +71,9 @@ public final class NodeSync implements Worker {
     /** LOST nodes with a restored disk, which only an operator may reactivate. */
     private final Set<NodeId> heldBack = new HashSet<>();
 
+    /** The hosts that no longer declare the class of one of their disks. */
+    private final Set<String> hostsWithoutDeclaration = new HashSet<>();
+
     private final Map<NodeId, Start> starts = new HashMap<>();
     private long changes;
 
@@ -110,6 +113,10 @@ public final class NodeSync implements Worker {
         Optional<UUID> cluster = metadata.read(new Query.GetCluster()).map(ClusterState::clusterId);
         Map<UUID, List<Response>> responsesByNode = probe(urls, cluster);
         ToDoubleFunction<UUID> weights = uuid -> defaultWeight(uuid, recorded.values(), responsesByNode.values());
+        hostsWithoutDeclaration.clear();
+        responsesByNode.forEach((uuid, responses) -> responses.stream()
+                .filter(response -> lacksDeclaration(recorded.get(uuid), response))
+                .forEach(response -> hostsWithoutDeclaration.add(response.url().getHost())));
         responsesByNode.forEach((uuid, responses) -> reconcile(uuid, responses, recorded.get(uuid), weights));
         assignZones();
         noteUnreachable(recorded.values());
@@ -218,6 +225,15 @@ public final class NodeSync implements Worker {
         }
     }
 
+    private static boolean lacksDeclaration(@Nullable NodeInfo known, Response response) {
+        DataNode.Slot slot = response.health().slot();
+        return known != null
+                && known.state() == NodeState.ACTIVE
+                && known.diskClass() != DiskClass.DEFAULT
+                && !slot.equals(DataNode.Slot.NONE)
+                && slot.diskClass() == DiskClass.DEFAULT;
+    }
+
     private Response preferred(List<Response> responses, @Nullable NodeInfo node) {
         List<Response> found = responses.stream()
                 .filter(one -> !Machine.of(one.url()).isLoopback())
@@ -236,6 +252,13 @@ public final class NodeSync implements Worker {
     private @Nullable NodeInfo add(UUID uuid, Response response, double weight) {
         String zone = DefaultZone.of(response.url(), metadata.nodes());
         Optional<DiskClass> declared = response.health().slot().diskClass().ifDeclared();
+        if (declared.isEmpty()
+                && hostsWithoutDeclaration.contains(response.url().getHost())) {
+            classProblems.add("the disk " + response.health().slot().directory() + " is not added, because "
+                    + response.url().getHost()
+                    + " no longer declares the class of an active disk. Restore flare.hdd-disks or flare.ssd-disks");
+            return null;
+        }
         NodeId id;
         try {
             id = metadata.submit(new Command.AddNode(uuid, response.url(), zone, weight, declared));
