@@ -59,7 +59,8 @@ public final class FrameCipher {
         int length = ciphertext.remaining();
         init(cipher, Cipher.DECRYPT_MODE, frame);
         try {
-            return cipher.doFinal(ciphertext.array(), ciphertext.position(), length, plain, offset);
+            return cipher.doFinal(
+                    ciphertext.array(), ciphertext.arrayOffset() + ciphertext.position(), length, plain, offset);
         } catch (AEADBadTagException e) {
             throw new CorruptFrameException(frame, e);
         } catch (GeneralSecurityException e) {

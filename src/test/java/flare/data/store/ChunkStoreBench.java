@@ -102,7 +102,7 @@ final class ChunkStoreBench {
                         round,
                         "read: source on the stream's thread",
                         chunk -> await(Source.fromGraph(new ChunkSource(
-                                        () -> reader(layout, chunk), 0, BlockCrcs.blocks(CHUNK_BYTES), inStage))
+                                        reader(layout, chunk), 0, BlockCrcs.blocks(CHUNK_BYTES), inStage))
                                 .runWith(Sink.ignore(), fixture.system)));
                 measure(
                         round,
@@ -173,7 +173,9 @@ final class ChunkStoreBench {
                 }
 
                 @Override
-                public void checkCache(int firstBlock) {}
+                public boolean isCached() {
+                    return false;
+                }
 
                 @Override
                 public byte[] read(int firstBlock, int blocks) {
