@@ -39,6 +39,23 @@ class ClusterReportsTest {
     }
 
     @Test
+    void isUnhealthyIfNoDiskOfAClassWithDataWorks() {
+        assertThat(withHardDisks(false, 5).verdict()).isEqualTo(Verdict.UNHEALTHY);
+        assertThat(withHardDisks(false, 5).summary()).isEqualTo("failed checks: classes");
+        assertThat(withHardDisks(true, 5).verdict()).isEqualTo(Verdict.HEALTHY);
+        assertThat(withHardDisks(false, 0).verdict()).isEqualTo(Verdict.HEALTHY);
+    }
+
+    /** An SSD works, and the first hard disk does not. */
+    private static Diagnosis withHardDisks(boolean secondWorks, int copies) {
+        String json = """
+                {"nodes":[{"readable":true,"copies":9},{"diskClass":"hdd","readable":false,"copies":%d},
+                {"diskClass":"hdd","readable":%s,"copies":0}],"nodesWithVoters":[],"raft":{"leading":true},"workers":[],
+                "obstacles":[],"warnings":[],"checks":[],"fingerprints":{}}""".formatted(copies, secondWorks);
+        return diagnose(PeerReports.parse("a", json.getBytes(StandardCharsets.UTF_8)));
+    }
+
+    @Test
     void mergesEqualFindingsAndNamesTheSourceOfOthers() {
         Finding rule = new Finding("policy", "p", Severity.WARN, "too wide", "Narrow it");
         Finding disk = new Finding("disks", "/d", Severity.FAIL, "failed", "Replace it");

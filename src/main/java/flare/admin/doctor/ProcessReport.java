@@ -1,5 +1,6 @@
 package flare.admin.doctor;
 
+import flare.admin.json.NodeStatus;
 import flare.admin.json.Status;
 import flare.admin.json.WorkerStatus;
 import java.util.ArrayList;
@@ -28,7 +29,23 @@ public record ProcessReport(String name, Status status, List<Finding> checks, Ma
     boolean isUnhealthy() {
         return !status.obstacles().isEmpty()
                 || status.workers().stream().anyMatch(worker -> worker.alarm() != null)
-                || reportsUnreadableData();
+                || reportsUnreadableData()
+                || !classOutages().isEmpty();
+    }
+
+    /** Finds a declared class that holds data, but has no working disk. An outage of the default class is an obstacle. */
+    private List<Finding> classOutages() {
+        List<NodeStatus> declared =
+                status.nodes().stream().filter(node -> node.diskClass() != null).toList();
+        if (declared.stream().anyMatch(NodeStatus::readable)
+                || declared.stream().allMatch(node -> node.copies() == 0)) {
+            return List.of();
+        }
+        return List.of(Finding.fail(
+                "classes",
+                String.valueOf(declared.getFirst().diskClass()),
+                "no disk of this class works, so its objects are unavailable",
+                "See the findings for the data nodes"));
     }
 
     boolean reportsUnreadableData() {
@@ -55,6 +72,7 @@ public record ProcessReport(String name, Status status, List<Finding> checks, Ma
                 findings.add(new Finding(Diagnosis.STATUS_WARNING, "", Severity.WARN, warning, null));
             }
         }
+        findings.addAll(classOutages());
         findings.addAll(checks);
         return findings;
     }
