@@ -26,7 +26,8 @@ import org.jspecify.annotations.Nullable;
 /** A Flare process that can be started, killed, suspended and restarted with the same ports and directory. */
 final class ServerProcess implements AutoCloseable {
 
-    private static final Duration READY_LIMIT = Duration.ofMinutes(2);
+    /** Detects a start that hangs. On a busy host, a start beside other servers can take over two minutes. */
+    private static final Duration READY_LIMIT = Duration.ofMinutes(4);
     private static final HttpClient HTTP = HttpClient.newHttpClient();
 
     private final String name;
