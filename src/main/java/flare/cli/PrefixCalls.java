@@ -45,7 +45,7 @@ record PrefixCalls(AdminConnection server, String bucket) {
                 .toList();
     }
 
-    /** Declares the prefix if it gets a limit. Each limit is a number, "none", or null to keep it. */
+    /** Sets the quota, and declares the prefix if necessary. Each limit is a number, "none", or null to keep it. */
     void setQuota(String pattern, @Nullable Object maxBytes, @Nullable Object maxObjects) {
         update(stored -> {
             PrefixRequest.Prefix old = stored.getOrDefault(pattern, new PrefixRequest.Prefix(pattern, null, null));

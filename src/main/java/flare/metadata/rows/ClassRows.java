@@ -71,8 +71,8 @@ public record ClassRows(RowReader rows) {
     }
 
     /**
-     * Returns true if a version is on the SSDs and is not marked for the hard disks yet. Its first blob decides, because
-     * it can have thousands.
+     * Returns true if a version is on the SSDs and is not marked for the hard disks yet. Only the first blob is
+     * checked, because a version can have thousands of blobs.
      */
     public boolean needsMove(long version) {
         ExtentsRow extents = rows.readOr(Family.EXTENTS, Keys.number(version), ExtentsRow.getDefaultInstance());

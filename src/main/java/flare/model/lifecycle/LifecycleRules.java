@@ -113,7 +113,7 @@ public record LifecycleRules(List<LifecycleRule> rules, String minimumSize) {
                 .max(Comparator.comparingInt(due -> StorageClasses.COLD.indexOf(due.action.storageClass())));
     }
 
-    /** As in S3, a size filter takes the place of the minimum size. */
+    /** Returns true if the minimum size does not apply. As in S3, a rule's size filter overrides it. */
     private boolean allowsSmallObjects(DueTransition due) {
         return due.rule.filter().isBySize()
                 || minimumSize.equals(NO_MINIMUM_SIZE)

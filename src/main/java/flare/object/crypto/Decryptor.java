@@ -41,7 +41,7 @@ final class Decryptor implements CipherFlows.Converter {
         pending = pending.concat(ciphertext);
         ByteString decrypted = ByteString.emptyByteString();
         if (range != null && pending.size() >= frameBytes()) {
-            // Decrypt all complete frames into one array.
+            // Write the plaintext contiguously, so that the output is one element that the pool can reuse.
             byte[] frames = pending.toArrayUnsafe();
             byte[] plain = BufferPool.takePadded(frames.length);
             int from = 0;

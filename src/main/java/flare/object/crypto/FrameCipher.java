@@ -53,7 +53,7 @@ public final class FrameCipher {
         init(cipher, Cipher.ENCRYPT_MODE, frame);
     }
 
-    /** Decrypts a frame to {@code offset} of {@code plain}, and returns the plaintext length. */
+    /** Decrypts a frame into {@code plain} at {@code offset}, and returns the plaintext length. */
     int decrypt(Cipher cipher, long frame, ByteBuffer ciphertext, byte[] plain, int offset)
             throws CorruptFrameException {
         int length = ciphertext.remaining();
