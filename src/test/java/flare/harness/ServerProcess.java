@@ -28,6 +28,7 @@ final class ServerProcess implements AutoCloseable {
 
     /** Detects a start that hangs. On a busy host, a start beside other servers can take over two minutes. */
     private static final Duration READY_LIMIT = Duration.ofMinutes(4);
+
     private static final HttpClient HTTP = HttpClient.newHttpClient();
 
     private final String name;
