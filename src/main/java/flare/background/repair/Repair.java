@@ -45,6 +45,7 @@ import flare.background.worker.Progress;
 import flare.background.worker.ProgressBoard;
 import flare.background.worker.Worker;
 import flare.background.worker.WorkerActor;
+import flare.background.worker.YieldingWorker;
 import flare.config.LifecycleSettings;
 import flare.config.RepairSettings;
 import flare.config.ScrubSettings;
@@ -64,6 +65,7 @@ import flare.model.NodeId;
 import flare.model.NodeState;
 import flare.placement.Placement;
 import flare.telemetry.audit.AuditLog;
+import flare.util.CpuLoad;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.net.URI;
 import java.time.Duration;
@@ -385,13 +387,16 @@ public final class Repair {
                 .sum();
         RecodeConditions conditions =
                 new RecodeConditions(metadata, dependencies.nodeMap()::nodes, repaired, settings, nanoTime);
-        return new RecodeWorker(
+        Worker worker = new RecodeWorker(
                 metadata,
                 job,
                 new RecodeWorker.Services(dependencies.rewriter(), conditions, dependencies.metadata()::referents),
                 settings,
                 nanoTime,
                 term);
+        return job == RecodeJob.TRANSITION
+                ? new YieldingWorker(worker, () -> CpuLoad.isSaturated() && !conditions.areSsdsFilling(), nanoTime)
+                : worker;
     }
 
     private List<Worker> localWorkers() {

@@ -1,40 +1,23 @@
 package flare.background.worker;
 
 import flare.metadata.StoreFlag;
-import flare.sync.copy.Step;
 import java.time.Duration;
 import java.util.Optional;
 
 /** Idles a worker until a flag is cleared. Only a restore sets the flag, so a cleared flag is not read again. */
-public final class DeferredWorker implements Worker {
+public final class DeferredWorker extends ForwardingWorker {
 
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
-    private final Worker worker;
     private final StoreFlag flag;
     private final BlockingMetadata metadata;
     private boolean isHeld;
     private boolean isReleased;
 
     public DeferredWorker(Worker worker, StoreFlag flag, BlockingMetadata metadata) {
-        this.worker = worker;
+        super(worker);
         this.flag = flag;
         this.metadata = metadata;
-    }
-
-    @Override
-    public String name() {
-        return worker.name();
-    }
-
-    @Override
-    public void start(Runnable wake) {
-        worker.start(wake);
-    }
-
-    @Override
-    public void stop() {
-        worker.stop();
     }
 
     @Override

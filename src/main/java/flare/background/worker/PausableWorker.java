@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.Optional;
 
 /** Wraps a worker so that it idles while a pause flag in the metadata is set. The flag survives leader changes. */
-public final class PausableWorker implements Worker {
+public final class PausableWorker extends ForwardingWorker {
 
     /**
      * A pause flag. Several workers may share one flag.
@@ -20,32 +20,16 @@ public final class PausableWorker implements Worker {
         }
     }
 
-    private final Worker worker;
     private final Flag flag;
     private final BlockingMetadata metadata;
     private final Duration pollInterval;
     private boolean paused;
 
     public PausableWorker(Worker worker, Flag flag, BlockingMetadata metadata, Duration pollInterval) {
-        this.worker = worker;
+        super(worker);
         this.flag = flag;
         this.metadata = metadata;
         this.pollInterval = pollInterval;
-    }
-
-    @Override
-    public String name() {
-        return worker.name();
-    }
-
-    @Override
-    public void start(Runnable wake) {
-        worker.start(wake);
-    }
-
-    @Override
-    public void stop() {
-        worker.stop();
     }
 
     @Override

@@ -10,6 +10,7 @@ import flare.metadata.Query;
 import flare.metadata.RecodeProgress.Obstacle;
 import flare.metadata.WorkerCursor;
 import flare.model.BlobId;
+import flare.model.DiskClass;
 import flare.model.NodeId;
 import flare.model.NodeState;
 import flare.model.layout.ChunkRecord;
@@ -39,6 +40,9 @@ public final class RecodeConditions {
 
     /** The same share for a recode that uses more space permanently. */
     private static final double FREE_SHARE_WHEN_GROWING = 0.1;
+
+    /** The free share of a disk below which transitions no longer yield to clients. */
+    private static final double URGENT_FREE_SHARE = 0.15;
 
     /** The share of the free space that recoding may use before it waits for a backup to release the replaced blobs. */
     private static final double KEPT_SHARE = 0.2;
@@ -117,6 +121,20 @@ public final class RecodeConditions {
             keptBytes = 0;
         }
         return awaitsBackup;
+    }
+
+    /** Returns true if the disks that transitions empty are so full that clients will soon need the space. */
+    public boolean areSsdsFilling() {
+        return areSsdsFilling(
+                metadata.read(new Query.GetCluster()).orElseThrow().settings(), nodes.get());
+    }
+
+    static boolean areSsdsFilling(ClusterSettings cluster, List<NodeView> views) {
+        DiskClass hardDisks = cluster.resolve(DiskClass.HDD);
+        return views.stream()
+                .filter(view ->
+                        view.node().state() == NodeState.ACTIVE && view.node().diskClass() != hardDisks)
+                .anyMatch(view -> !hasSpace(view.space(), 0, URGENT_FREE_SHARE));
     }
 
     boolean hasEnoughNodes(ClusterSettings cluster) {

@@ -1,0 +1,26 @@
+package flare.background.worker;
+
+/** The base of the wrappers that decide when another worker may take a step. */
+abstract class ForwardingWorker implements Worker {
+
+    final Worker worker;
+
+    ForwardingWorker(Worker worker) {
+        this.worker = worker;
+    }
+
+    @Override
+    public String name() {
+        return worker.name();
+    }
+
+    @Override
+    public void start(Runnable wake) {
+        worker.start(wake);
+    }
+
+    @Override
+    public void stop() {
+        worker.stop();
+    }
+}

@@ -1,0 +1,17 @@
+package flare.util;
+
+import com.sun.management.OperatingSystemMXBean;
+import java.lang.management.ManagementFactory;
+
+/** The load of the CPUs that this process may use, which in a container are those within its limit. */
+public final class CpuLoad {
+
+    private static final double SATURATED = 0.8;
+
+    private CpuLoad() {}
+
+    /** Returns true if the CPUs were almost always busy since the previous call. */
+    public static boolean isSaturated() {
+        return ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class).getCpuLoad() > SATURATED;
+    }
+}
