@@ -36,6 +36,10 @@ public final class SnapshotDigests {
         this.entries = entries;
     }
 
+    public long bytes() {
+        return entries.values().stream().mapToLong(Entry::size).sum();
+    }
+
     Set<String> names() {
         return entries.keySet();
     }

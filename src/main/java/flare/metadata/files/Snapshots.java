@@ -38,14 +38,14 @@ public final class Snapshots implements StateMachineStorage {
 
     public record Snapshot(Path directory, Position position, SnapshotDigests digests) {
 
-        /** Verifies all digests and then copies the files to the target. */
+        /** Verifies all digests and then links or copies the files to the target. */
         public void copyTo(Path target) throws IOException {
             digests.verify(directory);
             DurableFiles.ensureDirectory(target);
             for (String name : digests.names()) {
                 Path copy = target.resolve(name);
                 DurableFiles.ensureDirectory(Objects.requireNonNull(copy.getParent()));
-                Files.copy(directory.resolve(name), copy);
+                linkOrCopy(directory.resolve(name), copy);
             }
         }
 
@@ -72,6 +72,19 @@ public final class Snapshots implements StateMachineStorage {
     private volatile @Nullable SnapshotInfo latestInfo;
 
     private String rereadUpTo = "";
+
+    /** Shares a table file instead of copying it, which is safe because RocksDB never changes one. */
+    public static void linkOrCopy(Path file, Path copy) throws IOException {
+        if (!file.toString().endsWith(".sst")) {
+            Files.copy(file, copy);
+            return;
+        }
+        try {
+            Files.createLink(copy, file);
+        } catch (IOException | UnsupportedOperationException otherFileSystem) {
+            Files.copy(file, copy);
+        }
+    }
 
     @Override
     public void init(RaftStorage storage) throws IOException {

@@ -80,6 +80,10 @@ final class MetadataStateMachine extends BaseStateMachine {
 
     /** Returns the CPU time of the apply thread, which stands still while the thread hangs. It is -1 if unknown. */
     long applyCpuNanos() {
+        if (isInstallingSnapshot()) {
+            // A peer that is elected now must step down, because the other voters can serve much sooner.
+            return -1;
+        }
         if (isTakingSnapshot) {
             // The thread waits for a flush, which may be slow. A hung disk also stalls the log.
             return System.nanoTime();
@@ -131,6 +135,11 @@ final class MetadataStateMachine extends BaseStateMachine {
     long snapshotIndex() {
         Snapshots.Snapshot latest = snapshots.latest();
         return latest == null ? -1 : latest.position().index();
+    }
+
+    private long snapshotBytes() {
+        Snapshots.Snapshot latest = snapshots.latest();
+        return latest == null ? 0 : latest.digests().bytes();
     }
 
     @Override
@@ -294,7 +303,7 @@ final class MetadataStateMachine extends BaseStateMachine {
             reply = apply(position, data);
         }
         updateLastAppliedTermIndex(entry.getTerm(), entry.getIndex());
-        if (pace.isDueAfter(data.size()) && (pace.isOverdue() || !host.isFollowerCatchingUp())) {
+        if (pace.isDueAfter(data.size()) && (pace.isOverdue(snapshotBytes()) || !host.isFollowerCatchingUp())) {
             host.snapshotDue();
         }
         return CompletableFuture.completedFuture(reply);

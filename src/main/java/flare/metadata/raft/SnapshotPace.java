@@ -16,7 +16,12 @@ final class SnapshotPace {
     static final Duration INITIAL_BACKOFF = Duration.ofSeconds(5);
     static final Duration MAX_BACKOFF = Duration.ofMinutes(5);
     /** Once the log reaches this multiple of the snapshot threshold, a snapshot is taken even if a follower lags. */
-    static final int OVERDUE = 4;
+    private static final int OVERDUE = 4;
+
+    /** The multiple for a large snapshot, whose transfer takes longer. Ratis keeps about 200 bytes of heap per entry. */
+    private static final int MAX_OVERDUE = 8;
+
+    private static final long BYTES_PER_MULTIPLE = 256 << 20;
 
     private final long maxEntries;
     private final long maxBytes;
@@ -63,8 +68,9 @@ final class SnapshotPace {
     }
 
     /** Returns true if the log is so long that a snapshot must be taken even if a follower is catching up. */
-    boolean isOverdue() {
-        return entries / OVERDUE >= maxEntries || bytes / OVERDUE >= maxBytes;
+    boolean isOverdue(long snapshotBytes) {
+        int multiple = Math.clamp(snapshotBytes / BYTES_PER_MULTIPLE, OVERDUE, MAX_OVERDUE);
+        return entries / multiple >= maxEntries || bytes / multiple >= maxBytes;
     }
 
     void taken() {

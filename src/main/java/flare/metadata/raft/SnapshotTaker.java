@@ -41,7 +41,10 @@ final class SnapshotTaker {
 
     /** Returns once a snapshot of the current state is published. */
     void finish(ReplicatedState state) throws IOException {
-        discard();
+        if (pending.isPresent()) {
+            // The last snapshot then reads only the tables that are newer than this one.
+            publish();
+        }
         if (hasChanged(state)) {
             snapshots.take(state);
         }

@@ -6,6 +6,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto.SnapshotChunkProto;
@@ -24,6 +26,7 @@ public final class SnapshotInterceptor extends RejectingInterceptor {
 
     private final Path logDirectory;
     private final Supplier<Optional<RaftServer.Division>> division;
+    final Set<Path> synced = ConcurrentHashMap.newKeySet();
     private volatile String transferId = "";
 
     public SnapshotInterceptor(Path logDirectory, Supplier<Optional<RaftServer.Division>> division) {
@@ -49,6 +52,7 @@ public final class SnapshotInterceptor extends RejectingInterceptor {
     private Optional<String> admit(SnapshotChunkProto chunk) {
         if (chunk.getRequestIndex() == 0) {
             transferId = chunk.getRequestId();
+            synced.clear();
             try {
                 DurableFiles.deleteTree(logDirectory.resolveSibling("tmp"));
             } catch (IOException e) {
@@ -57,8 +61,31 @@ public final class SnapshotInterceptor extends RejectingInterceptor {
             }
         }
         return chunk.getRequestId().equals(transferId)
-                ? Optional.empty()
+                ? syncCompleteFiles(chunk)
                 : Optional.of("Another snapshot transfer has replaced this one");
+    }
+
+    /**
+     * Syncs the earlier files when a new one begins. Otherwise, the last request would wait for gigabytes to reach the
+     * disk, and the leader would start over after its timeout.
+     */
+    private Optional<String> syncCompleteFiles(SnapshotChunkProto chunk) {
+        Path incoming = logDirectory.resolveSibling("tmp");
+        if (chunk.getFileChunksList().stream().noneMatch(part -> part.getOffset() == 0) || Files.notExists(incoming)) {
+            return Optional.empty();
+        }
+        try {
+            for (Path file : DurableFiles.files(incoming)) {
+                if (file.toString().endsWith(".sst") && synced.add(file)) {
+                    DurableFiles.sync(file);
+                }
+            }
+            return Optional.empty();
+        } catch (IOException e) {
+            // A repeated sync could succeed although the data is lost, so the transfer must start over.
+            transferId = "";
+            return Optional.of("Cannot store the snapshot: " + IoReason.of(e));
+        }
     }
 
     /**

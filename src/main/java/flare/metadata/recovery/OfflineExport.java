@@ -2,6 +2,7 @@ package flare.metadata.recovery;
 
 import flare.metadata.backup.BackupSource;
 import flare.metadata.codec.EntryCodec;
+import flare.metadata.files.Snapshots;
 import flare.metadata.files.StoppedPeer;
 import flare.metadata.fsck.CheckpointHeader;
 import flare.metadata.rows.StoreMemory;
@@ -168,23 +169,7 @@ public final class OfflineExport {
     private static void copyState(Path source, Path target) throws IOException {
         Files.createDirectory(target);
         for (Path file : DurableFiles.files(source)) {
-            Path copy = target.resolve(source.relativize(file));
-            if (!link(file, copy)) {
-                Files.copy(file, copy);
-            }
-        }
-    }
-
-    /** Shares a table file instead of copying it, which is safe because RocksDB never changes one. */
-    private static boolean link(Path file, Path copy) {
-        if (!file.toString().endsWith(".sst")) {
-            return false;
-        }
-        try {
-            Files.createLink(copy, file);
-            return true;
-        } catch (IOException | UnsupportedOperationException otherFileSystem) {
-            return false;
+            Snapshots.linkOrCopy(file, target.resolve(source.relativize(file)));
         }
     }
 }

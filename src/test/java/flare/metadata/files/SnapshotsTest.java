@@ -21,6 +21,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.apache.ratis.server.RaftServerConfigKeys.Log.CorruptionPolicy;
 import org.apache.ratis.server.storage.RaftStorage;
@@ -106,6 +107,21 @@ class SnapshotsTest {
             assertThat(Objects.requireNonNull(snapshots.getLatestSnapshot()).getIndex())
                     .isEqualTo(2);
         }
+    }
+
+    @Test
+    void aRestoredStateSharesOnlyTheTablesOfItsSnapshot() throws IOException {
+        Path source = Files.createDirectory(root.resolve("snapshot"));
+        Path table = Files.writeString(source.resolve("000007.sst"), "rows");
+        Path manifest = Files.writeString(source.resolve("MANIFEST-000005"), "tables");
+        SnapshotDigests digests =
+                SnapshotDigests.write(source, Optional.empty()).digests();
+        Path state = root.resolve("state");
+
+        new Snapshots.Snapshot(source, new Position(1, 1), digests).copyTo(state);
+
+        assertThat(Files.isSameFile(table, state.resolve("000007.sst"))).isTrue();
+        assertThat(Files.isSameFile(manifest, state.resolve("MANIFEST-000005"))).isFalse();
     }
 
     @Test

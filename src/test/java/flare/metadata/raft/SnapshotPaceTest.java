@@ -32,9 +32,18 @@ class SnapshotPaceTest {
     @Test
     void isOverdueAtAMultipleOfTheThreshold() {
         assertThat(pace.isDueAfter(3_999)).isTrue();
-        assertThat(pace.isOverdue()).isFalse();
+        assertThat(pace.isOverdue(0)).isFalse();
         assertThat(pace.isDueAfter(1)).isFalse();
-        assertThat(pace.isOverdue()).isTrue();
+        assertThat(pace.isOverdue(0)).isTrue();
+    }
+
+    @Test
+    void waitsUpToTwiceAsLongForTheTransferOfALargeSnapshot() {
+        assertThat(pace.isDueAfter(7_999)).isTrue();
+        assertThat(pace.isOverdue(1L << 30)).isTrue();
+        assertThat(pace.isOverdue(2L << 30)).isFalse();
+        assertThat(pace.isDueAfter(1)).isFalse();
+        assertThat(pace.isOverdue(100L << 30)).isTrue();
     }
 
     @Test

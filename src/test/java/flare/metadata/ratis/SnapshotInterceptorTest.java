@@ -44,6 +44,20 @@ class SnapshotInterceptorTest {
         assertThat(interceptor.findRejection(chunk("running", 1))).isPresent();
     }
 
+    @Test
+    void syncsEachTableWhenTheNextFileBegins() throws IOException {
+        Path table = receive("only", 0);
+        InstallSnapshotRequestProto.Builder next = chunk("only", 1).toBuilder();
+
+        next.getSnapshotChunkBuilder().addFileChunksBuilder().setOffset(1 << 20);
+        assertThat(interceptor.findRejection(next.build())).isEmpty();
+        assertThat(interceptor.synced).isEmpty();
+
+        next.getSnapshotChunkBuilder().getFileChunksBuilder(0).setOffset(0);
+        assertThat(interceptor.findRejection(next.build())).isEmpty();
+        assertThat(interceptor.synced).containsExactly(table);
+    }
+
     /** Passes a chunk through the interceptor, and stores it where Ratis does. */
     private Path receive(String transfer, int index) throws IOException {
         assertThat(interceptor.findRejection(chunk(transfer, index))).isEmpty();
