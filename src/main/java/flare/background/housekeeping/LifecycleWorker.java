@@ -152,7 +152,7 @@ final class LifecycleWorker implements Worker {
             // If processing this bucket fails, the next scan finds it again.
             LifecycleBucket next = waiting.remove();
             if (!next.complete() && metadata.submit(new Command.IndexAges(next.id(), batch, term))) {
-                waiting.addFirst(next);
+                waiting.add(next);
                 break;
             } else if (next.rules() != 0) {
                 passes.add(new Pass(next, midnight));

@@ -188,14 +188,14 @@ public final class RaftMetadata implements Metadata, AutoCloseable {
             ChangeSignal changes,
             Consumer<Throwable> onFailure)
             throws IOException {
-        int listed = disks.set.directories().size();
+        int localPeers = Math.clamp(disks.set.directories().size(), 1, MAX_LOCAL_PEERS);
 
-        StoreMemory.SharedCache cache = new StoreMemory.SharedCache();
+        StoreMemory.SharedCache cache = new StoreMemory.SharedCache(localPeers);
         long total = StoreMemory.orDefault(options.raft.stateWriteBuffer());
-        long share = total / Math.clamp(listed, 1, MAX_LOCAL_PEERS);
+        long share = total / localPeers;
         StoreMemory memory = new StoreMemory(
                 Math.max(share, Math.min(total, MIN_WRITE_BUFFER_BYTES)),
-                StoreMemory.orDefault(options.raft.stateBlockCache()),
+                options.raft.stateBlockCache().bytes(),
                 Optional.of(cache));
         LiveState.Opener opener = directory -> {
             RocksLibrary.load(options.directory);

@@ -87,9 +87,9 @@ public enum Family {
         return id;
     }
 
-    /** Returns true if S3 list requests scan this family. These requests slow down if it has many tombstones. */
+    /** Returns true if S3 list requests or lifecycle commands scan this family. Many tombstones slow them down. */
     boolean isListed() {
-        return this == OBJECT || this == VERSION || this == UPLOAD;
+        return this == OBJECT || this == VERSION || this == UPLOAD || this == AGE;
     }
 
     /** Returns true if scans regularly cross deleted rows, so that tombstones must be compacted early. */

@@ -145,7 +145,10 @@ public final class Store implements AutoCloseable {
                         + " has column families that this version of Flare does not know: " + unknown
                         + ". Start a newer version on this node.");
             }
-            StoreOptions options = new StoreOptions(memory, compacts);
+            long storeBytes = DurableFiles.children(directory).stream()
+                    .mapToLong(file -> file.toFile().length())
+                    .sum();
+            StoreOptions options = new StoreOptions(memory, storeBytes, compacts);
             try {
                 return new Store(directory, options, existing);
             } catch (RocksDBException e) {
@@ -232,7 +235,7 @@ public final class Store implements AutoCloseable {
     /**
      * Writes a batch. Call only from the writer thread.
      *
-     * @param listedDeleted the column families that the batch deletes rows from, if S3 list requests scan them
+     * @param listedDeleted the column families that the batch deletes rows from, if they are listed
      */
     void write(WriteBatchWithIndex batch, Set<Family> listedDeleted) throws RocksDBException {
         db.write(unlogged, batch);

@@ -44,10 +44,12 @@ final class StoreOptions implements AutoCloseable {
     final ColumnFamilyOptions plainFamily;
     final ColumnFamilyOptions queueFamily;
 
-    StoreOptions(StoreMemory memory, boolean compacts) {
+    StoreOptions(StoreMemory memory, long storeBytes, boolean compacts) {
+        long cacheBytes =
+                memory.blockCacheBytes(storeBytes, Runtime.getRuntime().maxMemory());
         Cache cache = memory.shared()
-                .map(shared -> shared.get(memory.blockCacheBytes()))
-                .orElseGet(() -> own(StoreMemory.newCache(memory.blockCacheBytes())));
+                .map(shared -> shared.get(cacheBytes))
+                .orElseGet(() -> own(StoreMemory.newCache(cacheBytes)));
         plainFamily = familyOptions(cache, memory, false).setDisableAutoCompactions(!compacts);
         queueFamily = familyOptions(cache, memory, true).setDisableAutoCompactions(!compacts);
         database = own(new DBOptions()
@@ -72,6 +74,7 @@ final class StoreOptions implements AutoCloseable {
                 .setIndexType(IndexType.kTwoLevelIndexSearch)
                 .setPartitionFilters(true)
                 .setCacheIndexAndFilterBlocksWithHighPriority(true)
+                .setEnableIndexCompression(false)
                 .setChecksumType(ChecksumType.kXXH3)
                 .setFilterPolicy(own(new BloomFilter(FILTER_BITS_PER_KEY)));
         Options all = own(new Options());

@@ -18,7 +18,12 @@ public final class NativeBudget {
         return scale(fullBytes, Runtime.getRuntime().maxMemory());
     }
 
-    static long scale(long fullBytes, long heapBytes) {
+    /** Returns the size up to which a cache may grow with the stored data. With a small heap, it must not grow. */
+    public static long growthLimit(long heapBytes) {
+        return heapBytes < FULL_SIZE_HEAP_BYTES ? 0 : heapBytes / 4;
+    }
+
+    public static long scale(long fullBytes, long heapBytes) {
         return Math.min(fullBytes, Math.max(MIN_BYTES, (long) (fullBytes * (heapBytes / FULL_SIZE_HEAP_BYTES))));
     }
 }

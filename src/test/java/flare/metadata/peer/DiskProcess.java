@@ -89,7 +89,7 @@ public final class DiskProcess implements AutoCloseable {
     }
 
     public void open() throws IOException {
-        StoreMemory.SharedCache cache = new StoreMemory.SharedCache();
+        StoreMemory.SharedCache cache = new StoreMemory.SharedCache(1);
         StoreMemory memory = new StoreMemory(16 << 20, 1 << 20, Optional.of(cache));
         LiveState.Opener opener = directory -> {
             Path disk = root.resolve(root.relativize(directory).getName(0));

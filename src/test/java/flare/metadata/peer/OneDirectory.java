@@ -27,6 +27,6 @@ public final class OneDirectory {
             Consumer<Throwable> onFailure)
             throws IOException {
         return RaftMetadata.start(
-                system, options, RaftMetadata.Disks.NONE, replicated, new StoreMemory.SharedCache(), onFailure);
+                system, options, RaftMetadata.Disks.NONE, replicated, new StoreMemory.SharedCache(1), onFailure);
     }
 }

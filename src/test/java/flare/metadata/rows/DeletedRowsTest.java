@@ -82,17 +82,28 @@ class DeletedRowsTest {
         }
     }
 
+    @Test
+    void removingTheAgeIndexDoesNotAccumulateTombstones() throws Exception {
+        Store store = Store.open(directory, new StoreMemory(64 << 20, 8 << 20));
+        try (RocksState state = RocksState.open(store)) {
+            initialize(state);
+            apply(state, new Command.SetLifecycle(BUCKET, Optional.of(RULES)));
+            each(state, store, DeletedRowsTest::put);
+            apply(state, new Command.SetLifecycle(BUCKET, Optional.empty()));
+
+            while ((Boolean) apply(state, new Command.IndexAges(BUCKET, ENTRY_COMMANDS, 1))) {
+                assertThat(store.deletesInMemory(Family.AGE)).isLessThanOrEqualTo(Store.MAX_DELETES_IN_MEMORY);
+            }
+        }
+    }
+
     @ParameterizedTest
     @CsvSource({"false, false", "true, false", "false, true", "true, true"})
     void deletingVersionsNewestFirstDoesNotRescanTheDeletedOnes(boolean markers, boolean lifecycle) throws Exception {
         int versions = 500;
         try (RocksState state = RocksState.open(directory.resolve("state"), new StoreMemory(64 << 20, 8 << 20));
                 RocksDB counters = RocksDB.open(directory.resolve("counters").toString())) {
-            apply(state, new Command.InitCluster(new UUID(1, 1), new ClusterSettings(1, 1 << 20, "x")));
-            apply(state, new Command.OpenSession(new UUID(2, 2), Optional.empty()));
-            for (int level = 2; level <= FeatureLevel.SUPPORTED; level++) {
-                apply(state, new Command.RaiseFeatureLevel(level));
-            }
+            initialize(state);
             apply(state, new Command.SetVersioning(BUCKET, true));
             if (lifecycle) {
                 apply(state, new Command.SetLifecycle(BUCKET, Optional.of(RULES)));
@@ -120,6 +131,14 @@ class DeletedRowsTest {
 
             assertThat(counters.getPerfContext().getInternalDeleteSkippedCount())
                     .isBetween(1L, 10L * versions);
+        }
+    }
+
+    private void initialize(RocksState state) throws Exception {
+        apply(state, new Command.InitCluster(new UUID(1, 1), new ClusterSettings(1, 1 << 20, "x")));
+        apply(state, new Command.OpenSession(new UUID(2, 2), Optional.empty()));
+        for (int level = 2; level <= FeatureLevel.SUPPORTED; level++) {
+            apply(state, new Command.RaiseFeatureLevel(level));
         }
     }
 

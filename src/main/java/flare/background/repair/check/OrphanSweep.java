@@ -398,7 +398,7 @@ public final class OrphanSweep implements Worker {
         }
         saved.ifPresent(SavedScan::end);
         long tookNanos = nanoTime.getAsLong() - passBeganNanos;
-        if (settings.hasDiskBudgets() && settings.orphanInterval().equals(DEFAULT_INTERVAL)) {
+        if (settings.orphanInterval().equals(DEFAULT_INTERVAL)) {
             nextPassNanos = passBeganNanos + Math.max(settings.orphanInterval().toNanos(), PERIOD_FACTOR * tookNanos);
         }
         limitLifted = false;
