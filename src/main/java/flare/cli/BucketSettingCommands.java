@@ -3,6 +3,7 @@ package flare.cli;
 import flare.admin.declare.BucketSetting;
 import flare.admin.declare.StoredSetting;
 import flare.admin.json.BucketSettings;
+import flare.admin.json.PrefixSpace;
 import flare.cli.common.AdminConnection;
 import flare.cli.common.CommandFailedException;
 import flare.cli.common.Text;
@@ -16,6 +17,7 @@ import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -63,7 +65,7 @@ final class BucketSettingCommands {
         public void run() {
             String path = PATH + Text.encoded(bucket);
             if (setting == null) {
-                server.get(path, BucketSettings.class, BucketSettingCommands::print);
+                server.get(path, BucketSettings.class, BucketSettingCommands::printWithUsage);
                 return;
             }
             if (setting.equals(PrefixCalls.SETTING)) {
@@ -182,15 +184,22 @@ final class BucketSettingCommands {
     }
 
     private static void print(BucketSettings settings, PrintWriter out) {
-        Text.table(
-                out,
-                List.of("SETTING", "VALUE"),
-                Arrays.stream(BucketSetting.values())
-                        .map(each -> {
-                            String document = settings.documents().get(each.cliName());
-                            return List.of(each.cliName(), document == null ? "-" : each.summarize(document));
-                        })
-                        .toList());
+        List<List<String>> rows = new ArrayList<>();
+        for (BucketSetting each : BucketSetting.values()) {
+            String document = settings.documents().get(each.cliName());
+            rows.add(List.of(each.cliName(), document == null ? "-" : each.summarize(document)));
+        }
+        String patterns = settings.prefixes().stream().map(PrefixSpace::prefix).collect(Collectors.joining(","));
+        rows.add(List.of(PrefixCalls.SETTING, patterns.isEmpty() ? "-" : patterns));
+        Text.table(out, List.of("SETTING", "VALUE"), rows);
+    }
+
+    private static void printWithUsage(BucketSettings settings, PrintWriter out) {
+        print(settings, out);
+        if (!settings.prefixes().isEmpty()) {
+            out.println();
+            PrefixCalls.table(settings.prefixes(), out);
+        }
     }
 
     private static BucketSetting find(CommandSpec spec, String name) {

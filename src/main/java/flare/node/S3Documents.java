@@ -10,6 +10,7 @@ import flare.s3.LocalClient;
 import flare.s3.S3Exception;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -38,7 +39,7 @@ final class S3Documents implements BucketDocuments {
                     .thenAccept(found -> found.ifPresent(document -> documents.put(setting.getKey(), document)))
                     .exceptionallyCompose(S3Documents::translate));
         }
-        return read.thenApply(done -> new BucketSettings(bucket.value(), documents));
+        return read.thenApply(done -> new BucketSettings(bucket.value(), documents, List.of()));
     }
 
     @Override

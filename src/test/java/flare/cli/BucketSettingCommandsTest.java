@@ -227,6 +227,27 @@ class BucketSettingCommandsTest extends FlareCommandFixture {
     }
 
     @Test
+    void showsTheDeclaredPrefixesWithTheirUsageAndQuota() throws Exception {
+        String name = createBucket();
+        assertThat(bucket("show", name)).isZero();
+        assertThat(out.toString()).containsPattern("(?m)^prefixes +-$").doesNotContain("QUOTA");
+
+        assertThat(bucket("set", name, "prefixes", "logs/,teams/*/")).isZero();
+        assertThat(bucket("quota", name, "--prefix", "teams/*/", "--max-bytes", "1MiB"))
+                .isZero();
+        put("/" + name + "/teams/red/a", "12345");
+
+        await().untilAsserted(() -> {
+            assertThat(bucket("show", name)).isZero();
+            assertThat(out.toString())
+                    .containsPattern("(?m)^prefixes +logs/,teams/\\*/$")
+                    .containsPattern("teams/red/ +1 +1 +- +5 bytes +1.0 MiB");
+        });
+        assertThat(bucket("show", name, "--json")).isZero();
+        assertThat(out.toString()).contains("teams/red/");
+    }
+
+    @Test
     void showsThatCustomerKeysAreBlocked() {
         assertThat(BucketSetting.ENCRYPTION.summarize(
                         "<SSEAlgorithm>AES256</SSEAlgorithm><EncryptionType>SSE-C</EncryptionType>"))

@@ -4,6 +4,7 @@ import flare.admin.BucketDocuments;
 import flare.admin.MetadataReader;
 import flare.admin.SpaceAdministration;
 import flare.admin.json.BucketQuota;
+import flare.admin.json.BucketSettings;
 import flare.admin.json.PrefixRequest;
 import flare.admin.json.PrefixSpace;
 import flare.admin.json.SpaceStatus;
@@ -25,6 +26,7 @@ import org.apache.pekko.http.javadsl.server.Route;
 final class BucketRoutes extends ConditionalRoutes {
     private static final long DEFAULT_PAGE_SIZE = 1_000;
     private static final long MAX_PAGE_SIZE = 10_000;
+    private static final int FOLDERS_WITH_SETTINGS = 20;
 
     private final BucketDocuments documents;
     private final SpaceAdministration space;
@@ -47,9 +49,14 @@ final class BucketRoutes extends ConditionalRoutes {
 
     private Route settings(AdminBody body) {
         return withQuery(query -> concat(
-                get(() -> json(documents.of(bucket(query)))),
-                put(() -> json(documents.put(bucket(query), query.require("setting"), body.bytes()))),
-                delete(() -> json(documents.remove(bucket(query), query.require("setting"))))));
+                get(() -> withPrefixes(documents.of(bucket(query)))),
+                put(() -> withPrefixes(documents.put(bucket(query), query.require("setting"), body.bytes()))),
+                delete(() -> withPrefixes(documents.remove(bucket(query), query.require("setting"))))));
+    }
+
+    private Route withPrefixes(CompletionStage<BucketSettings> settings) {
+        return json(settings.thenCompose(found -> space.prefixes(new BucketName(found.bucket()), FOLDERS_WITH_SETTINGS)
+                .thenApply(found::withPrefixes)));
     }
 
     private Route changes(QueryParameters query) {

@@ -4,6 +4,7 @@ import flare.admin.BucketDocuments;
 import flare.admin.json.BucketSettings;
 import flare.model.BucketName;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -21,7 +22,7 @@ final class FixedBuckets implements BucketDocuments {
 
     @Override
     public CompletionStage<BucketSettings> of(BucketName bucket) {
-        return CompletableFuture.completedStage(new BucketSettings(bucket.value(), documents));
+        return CompletableFuture.completedStage(new BucketSettings(bucket.value(), documents, List.of()));
     }
 
     @Override
