@@ -1,7 +1,10 @@
 package flare.node;
 
+import flare.config.NodeSettings;
 import flare.config.S3Settings;
 import flare.config.Settings;
+import flare.model.DiskClass;
+import flare.model.text.Plurals;
 import flare.node.disks.DiskState;
 import flare.node.process.Hosts;
 import flare.telemetry.BuildInfo;
@@ -38,7 +41,7 @@ final class Banner {
                     "  Data dir    %s%n",
                     settings.node().dataDir().toAbsolutePath().normalize());
         } else {
-            printDisks(out, node);
+            printDisks(out, settings.node(), node);
         }
         node.warnings().forEach(warning -> out.printf("  WARNING     %s%n", warning));
         // Prefer the public URL, because a certificate is valid for the public name and not for the bind address.
@@ -49,7 +52,7 @@ final class Banner {
         out.flush();
     }
 
-    private static void printDisks(PrintWriter out, Node node) {
+    private static void printDisks(PrintWriter out, NodeSettings settings, Node node) {
         List<DiskState> disks = node.listedDisks();
         for (int index = 0; index < disks.size(); index++) {
             DiskState disk = disks.get(index);
@@ -58,8 +61,12 @@ final class Banner {
                     disk.path(),
                     disk.online().isPresent() ? node.dataPorts().get(index) : "OUT OF SERVICE: " + disk.reason());
         }
+        Optional<String> classes = describeClasses(settings);
+        classes.ifPresent(text -> out.printf("  Classes     %s%n", text));
         node.redundancy().ifPresent(redundancy -> {
-            out.printf("  Coding      %s%n", redundancy.describeCoding());
+            boolean hasClasses =
+                    classes.isPresent() || redundancy.cluster().declared().isPresent();
+            out.printf("  Coding      %s%s%n", redundancy.describeCoding(), hasClasses ? " (default class)" : "");
             out.printf("  Metadata    %s%n", redundancy.describeMetadata());
             if (redundancy.cluster().wantedCopies() == 1 && disks.size() > 1) {
                 out.println("  WARNING     The loss of any disk loses objects. Run 'flare protect' to see why.");
@@ -68,6 +75,17 @@ final class Banner {
                 out.println("  Note        Writes need both disks. Add a third disk to keep serving when one fails.");
             }
         });
+    }
+
+    /** Counts this machine's disks as it declares them, so that it needs no metadata. Empty without a declaration. */
+    private static Optional<String> describeClasses(NodeSettings settings) {
+        int declared = settings.disks().size() - settings.defaultDisks();
+        if (declared == 0) {
+            return Optional.empty();
+        }
+        DiskClass kind = settings.hddDisks().isEmpty() ? DiskClass.SSD : DiskClass.HDD;
+        return Optional.of(kind.opposite().label() + " (default): " + Plurals.count(settings.defaultDisks(), "disk")
+                + ", " + kind.label() + ": " + Plurals.count(declared, "disk"));
     }
 
     /** Returns commands that store and fetch an object with the server's credentials. */
