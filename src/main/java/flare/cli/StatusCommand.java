@@ -7,10 +7,12 @@ import flare.admin.json.WorkerStatus;
 import flare.cli.backup.BackupLines;
 import flare.cli.common.AdminConnection;
 import flare.cli.common.Text;
+import flare.metadata.WorkerCursor;
 import java.io.PrintWriter;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -30,6 +32,9 @@ import picocli.CommandLine.Option;
             "  flare status --json | jq '.workers[] | select(.alarm)'   Only alarms"
         })
 final class StatusCommand implements Callable<Integer> {
+
+    private static final Set<String> BYTE_WORKERS =
+            Set.of(WorkerCursor.RECODE, WorkerCursor.TRANSITION, WorkerCursor.BACKUP);
 
     @Mixin
     private AdminConnection server;
@@ -146,6 +151,6 @@ final class StatusCommand implements Callable<Integer> {
     }
 
     private static boolean countsBytes(WorkerStatus worker) {
-        return worker.name().equals("recode") || worker.name().equals("backup");
+        return BYTE_WORKERS.contains(worker.name());
     }
 }

@@ -201,7 +201,7 @@ function findings(pass) {
     : html`<p class="muted">No damage found in ${count(pass.copies, 'chunk copy', 'chunk copies')}.</p>`;
 }
 
-/** Formats an amount of work. The recode and backup workers count bytes. @param {any} worker @param {number} value */
+/** Formats an amount of work. Workers that copy objects count bytes. @param {any} worker @param {number} value */
 function amount(worker, value) {
-  return ['recode', 'backup'].includes(worker.name) ? size(value) : number(value);
+  return ['recode', 'transition', 'backup'].includes(worker.name) ? size(value) : number(value);
 }

@@ -239,6 +239,16 @@ class StatusCommandTest extends FlareCommandFixture {
     }
 
     @Test
+    void showsTheSizesOfTransitions() {
+        response = status("""
+                {"version":"0.1.0","nodes":[],"workers":[{"name":"transition","state":"busy","done":2048,"left":-1,\
+                "perSecond":1024,"note":""}]}""");
+
+        assertThat(run("status")).isZero();
+        assertThat(out.toString()).containsPattern("2.0 KiB +\\? +1.0 KiB");
+    }
+
+    @Test
     void showsTheDirectoriesOfListedDisksAndTheSizesOfARecode() {
         response = status("""
                 {"version":"0.1.0","nodes":[%s],"workers":[{"name":"recode","state":"busy","done":2048,"left":4096,\
