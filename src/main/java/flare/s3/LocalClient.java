@@ -13,6 +13,7 @@ import flare.model.target.TargetName;
 import flare.object.rules.NotificationRules;
 import flare.s3.op.BucketHandlers;
 import flare.s3.op.ConfigDocuments;
+import flare.s3.op.LifecycleHandlers;
 import flare.s3.op.ListHandlers;
 import flare.s3.wire.Responses;
 import flare.s3.wire.S3Xml;
@@ -126,7 +127,10 @@ public final class LocalClient {
                 .thenApply(response -> response.entity().getDataBytes());
     }
 
-    /** Returns the XML or JSON document of a bucket subresource, such as {@code cors}. */
+    /**
+     * Returns the XML or JSON document of a bucket subresource, such as {@code cors}. Lifecycle rules include their
+     * minimum size, so that {@link #putConfig} can restore it.
+     */
     public CompletionStage<String> getConfig(BucketName bucket, String subresource) {
         return config(HttpMethods.GET, bucket, subresource, new byte[0]);
     }
@@ -200,8 +204,12 @@ public final class LocalClient {
                         "Content-MD5",
                         Base64.getEncoder().encodeToString(Hashes.md5().digest(body))));
         return call(request, "/" + bucket + "?" + subresource)
-                .thenCompose(response -> response.entity().toStrict(READ_TIMEOUT.toMillis(), system))
-                .thenApply(entity -> entity.getData().utf8String());
+                .thenCompose(response -> response.entity()
+                        .toStrict(READ_TIMEOUT.toMillis(), system)
+                        .thenApply(entity -> response.getAttribute(LifecycleHandlers.RULES)
+                                .map(rules -> ByteString.fromArray(ConfigDocuments.exportLifecycle(rules)))
+                                .orElse(entity.getData())
+                                .utf8String()));
     }
 
     private CompletionStage<HttpResponse> call(HttpRequest request, String target) {

@@ -224,6 +224,38 @@ class DiskClassesTest {
     }
 
     @Test
+    void exportsAndDeclarationsCarryTheMinimumSize() throws Exception {
+        start(3);
+        send("PUT", "/object?lifecycle", ALL_COLD);
+        Files.writeString(root.resolve("any.xml"), command("bucket", "show", "object", "lifecycle"));
+        send("PUT", "/object?lifecycle", ALL_COLD, MINIMUM_SIZE, "varies_by_storage_class");
+        Files.writeString(root.resolve("varies.xml"), command("bucket", "show", "object", "lifecycle"));
+        assertThat(text(send("GET", "/object?lifecycle", new byte[0]))).doesNotContain("MinimumObjectSize");
+        String rules = "Rules = [{ Filter {}, Status = Enabled, Transitions = [{ StorageClass = STANDARD_IA }] }]";
+
+        assertThat(declareLifecycle("file = varies.xml")).isEqualTo("varies_by_storage_class");
+        assertThat(declareLifecycle(rules)).isEqualTo("varies_by_storage_class");
+        assertThat(declareLifecycle(rules + ", TransitionDefaultMinimumObjectSize = all_storage_classes_128K"))
+                .isEqualTo("all_storage_classes_128K");
+        assertThat(command("bucket", "show", "copy")).contains("1 rule, minimum size all_storage_classes_128K");
+        assertThat(declareLifecycle("file = any.xml")).isEmpty();
+
+        command("bucket", "set", "copy", "lifecycle", root.resolve("varies.xml").toString());
+        assertThat(header(send("GET", "/copy?lifecycle", new byte[0]), MINIMUM_SIZE))
+                .isEqualTo("varies_by_storage_class");
+        assertThatThrownBy(() -> declareLifecycle(rules + ", TransitionDefaultMinimumObjectSize = 128K"))
+                .hasMessageContaining("TransitionDefaultMinimumObjectSize must be");
+    }
+
+    /** Applies a declaration twice, of which only the first may be a change. Returns the bucket's minimum size. */
+    private String declareLifecycle(String fields) throws Exception {
+        Path file = Files.writeString(root.resolve("state.conf"), "buckets.copy.lifecycle { " + fields + " }");
+        assertThat(command("apply", file.toString())).contains("set lifecycle");
+        assertThat(command("apply", file.toString())).doesNotContain("set lifecycle");
+        return header(send("GET", "/copy?lifecycle", new byte[0]), MINIMUM_SIZE);
+    }
+
+    @Test
     void refusesAClassWithTooFewDisks() throws Exception {
         start(2);
 

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import flare.model.lifecycle.LifecycleRules;
 import flare.model.text.SyntaxErrors;
 import flare.util.xml.XmlText;
 import java.io.IOException;
@@ -12,6 +13,7 @@ import java.io.UncheckedIOException;
 import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * Converts the AWS CLI's JSON form of a bucket setting to S3's XML. The server validates the XML, so this class only
@@ -74,11 +76,6 @@ final class AwsJson {
             "CORSRule.ExposeHeader",
             "WebsiteConfiguration.RoutingRule");
 
-    /**
-     * A response header that the AWS CLI prints with lifecycle rules. It is not part of the document.
-     */
-    private static final String MINIMUM_SIZE_HEADER = "TransitionDefaultMinimumObjectSize";
-
     /** The fields of notification rules that have another name in XML. */
     private static final Map<String, String> NOTIFICATION_NAMES = Map.of(
             "QueueArn", "Queue",
@@ -101,14 +98,19 @@ final class AwsJson {
      */
     static String toXml(String root, String json) {
         ObjectNode document = parse(root, json);
-        boolean hasMinimumSize = document.remove(MINIMUM_SIZE_HEADER) != null;
+        // The AWS CLI prints a minimum size with all lifecycle rules. Servers without transitions reject it.
+        if (!hasTransitions(document)) {
+            document.remove(LifecycleRules.MINIMUM_SIZE_FIELD);
+        }
         AwsJson converter = new AwsJson(root.equals(RuleDocuments.NOTIFICATION_ROOT) ? NOTIFICATION_NAMES : Map.of());
         converter.writeObject(root, document, "");
-        if (hasMinimumSize && converter.out.indexOf("Transition>") >= 0) {
-            throw new IllegalArgumentException(MINIMUM_SIZE_HEADER + " is not supported in a file. Remove it. To keep"
-                    + " small objects on the SSDs, filter the transitions by ObjectSizeGreaterThan");
-        }
         return converter.out.toString();
+    }
+
+    private static boolean hasTransitions(JsonNode document) {
+        return Stream.of("Transition", "Transitions", "NoncurrentVersionTransition", "NoncurrentVersionTransitions")
+                .flatMap(field -> document.findValues(field).stream())
+                .anyMatch(value -> !value.isEmpty());
     }
 
     private static ObjectNode parse(String root, String json) {

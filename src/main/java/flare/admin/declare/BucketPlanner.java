@@ -223,6 +223,13 @@ final class BucketPlanner {
                     .filter(current -> keyName(merge(setting, document)).equals(keyName(current)))
                     .isPresent();
         }
+        // Rules that name no minimum size keep the stored one.
+        if (setting == BucketSetting.LIFECYCLE) {
+            return stored(setting)
+                    .filter(current ->
+                            document.equals(current) || document.equals(BucketSetting.withoutMinimumSize(current)))
+                    .isPresent();
+        }
         return weakensRetention(setting, document)
                 || stored(setting).filter(merge(setting, document)::equals).isPresent();
     }

@@ -1,6 +1,7 @@
 package flare.admin.declare;
 
 import flare.model.change.FeedRetention;
+import flare.model.lifecycle.LifecycleRules;
 import flare.model.text.Plurals;
 import flare.util.Labels;
 import flare.util.xml.XmlText;
@@ -131,7 +132,7 @@ public enum BucketSetting {
         return switch (this) {
             case VERSIONING -> firstValue(s3Document, "Status", "off");
             case ENCRYPTION -> summarizeEncryption(s3Document);
-            case LIFECYCLE -> rules(s3Document, "Rule");
+            case LIFECYCLE -> summarizeLifecycle(s3Document);
             case OBJECT_LOCK -> summarizeLock(s3Document);
             case CLASS -> firstValue(s3Document, "Class", "?");
             case POLICY -> "set";
@@ -198,6 +199,16 @@ public enum BucketSetting {
                         + "</ID><Filter/><Status>Enabled</Status><Expiration>" + "<Days>" + days.group(1)
                         + "</Days></Expiration></Rule></LifecycleConfiguration>"
                 : xml("LifecycleConfiguration", value);
+    }
+
+    private static String summarizeLifecycle(String document) {
+        String size = firstValue(document, LifecycleRules.MINIMUM_SIZE_FIELD, LifecycleRules.NO_MINIMUM_SIZE_VALUE);
+        return rules(document, "Rule")
+                + (size.equals(LifecycleRules.NO_MINIMUM_SIZE_VALUE) ? "" : ", minimum size " + size);
+    }
+
+    static String withoutMinimumSize(String lifecycle) {
+        return lifecycle.replaceFirst("<(" + LifecycleRules.MINIMUM_SIZE_FIELD + ")>\\w+</\\1>", "");
     }
 
     private static String lock(String value) {

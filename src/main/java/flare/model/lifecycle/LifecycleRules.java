@@ -32,6 +32,12 @@ public record LifecycleRules(List<LifecycleRule> rules, String minimumSize) {
 
     public static final String NO_MINIMUM_SIZE = "";
 
+    /** The AWS CLI's name for the minimum size. Flare's own lifecycle documents have an element of this name. */
+    public static final String MINIMUM_SIZE_FIELD = "TransitionDefaultMinimumObjectSize";
+
+    /** The value of that field for {@link #NO_MINIMUM_SIZE}. A document without the field keeps the stored value. */
+    public static final String NO_MINIMUM_SIZE_VALUE = "none";
+
     private static final long MINIMUM_BYTES = 128 * 1024;
 
     public LifecycleRules {

@@ -14,6 +14,7 @@ import flare.s3.web.WebsiteConfig;
 import flare.s3.wire.S3Xml;
 import flare.s3.wire.TagSet;
 import java.util.Map;
+import java.util.Optional;
 
 /** Validates the configuration documents of a bucket with the parsers of their handlers, without storing them. */
 public final class ConfigDocuments {
@@ -52,7 +53,12 @@ public final class ConfigDocuments {
     }
 
     public static LifecycleRules parseLifecycle(byte[] document) {
-        return LifecycleXml.parseWithStableIds(document);
+        return LifecycleXml.parseWithStableIds(document).toRules();
+    }
+
+    /** Returns a document that includes the minimum size of transitions, which S3 returns in a header. */
+    public static byte[] exportLifecycle(LifecycleRules rules) {
+        return LifecycleXml.write(new LifecycleXml.Document(rules.rules(), Optional.of(rules.minimumSize())));
     }
 
     public static NotificationRules parseNotifications(byte[] document, Map<TargetName, TargetKind> targets) {

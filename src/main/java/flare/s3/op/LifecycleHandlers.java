@@ -24,12 +24,16 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
+import org.apache.pekko.http.javadsl.model.AttributeKey;
 import org.apache.pekko.http.javadsl.model.HttpHeader;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 
 /** Handlers for a bucket's lifecycle configuration. Also adds lifecycle headers to other responses. */
 public final class LifecycleHandlers {
+
+    /** The rules in a GET response, for callers in this process. */
+    public static final AttributeKey<LifecycleRules> RULES = AttributeKey.create("lifecycle", LifecycleRules.class);
 
     private static final Set<String> MINIMUM_SIZES =
             Set.of(LifecycleRules.DEFAULT_MINIMUM_SIZE, LifecycleRules.MINIMUM_SIZE_BY_CLASS);
@@ -55,21 +59,24 @@ public final class LifecycleHandlers {
                 .thenApply(found -> {
                     LifecycleRules rules = found.orElseThrow(
                             () -> S3Errors.notConfigured(Fault.NO_LIFECYCLE, name, "lifecycle configuration"));
-                    return Responses.xml(200, LifecycleXml.write(rules)).addHeaders(minimumSize(rules));
+                    return Responses.xml(200, LifecycleXml.write(rules))
+                            .addHeaders(minimumSize(rules))
+                            .addAttribute(RULES, rules);
                 });
     }
 
     public CompletionStage<HttpResponse> put(BucketRef name, AuthorizedRequest request) {
-        Optional<String> requested = request.head().headers().first(HeaderList.TRANSITION_SIZE);
-        String minimumSize = requested.orElse(LifecycleRules.DEFAULT_MINIMUM_SIZE);
-        if (!MINIMUM_SIZES.contains(minimumSize)) {
+        Optional<String> header = request.head().headers().first(HeaderList.TRANSITION_SIZE);
+        if (header.isPresent() && !MINIMUM_SIZES.contains(header.get())) {
             throw new FlareException(
                     Fault.INVALID_REQUEST,
-                    HeaderList.TRANSITION_SIZE + " must be one of " + MINIMUM_SIZES + ", but is '" + minimumSize + "'");
+                    HeaderList.TRANSITION_SIZE + " must be one of " + MINIMUM_SIZES + ", but is '" + header.get()
+                            + "'");
         }
-        return bodies.read(request).thenCompose(document -> {
-            LifecycleRules parsed =
-                    LifecycleXml.parse(document, minimumSize, minio.has(MinioBehavior.Rule.LIFECYCLE_FORMS));
+        return bodies.read(request).thenCompose(body -> {
+            LifecycleXml.Document document = LifecycleXml.parse(body, minio.has(MinioBehavior.Rule.LIFECYCLE_FORMS));
+            Optional<String> requested = header.or(document::minimumSize);
+            LifecycleRules parsed = new LifecycleXml.Document(document.rules(), requested).toRules();
             parsed.transitions().forEach(action -> requireEnabled(action.storageClass()));
             return buckets.withBucket(
                     name,

@@ -45,16 +45,23 @@ final class LifecycleXml {
 
     private LifecycleXml() {}
 
+    /** @param minimumSize the minimum size of transitions, if the document names one. S3 has only a header for it. */
+    record Document(List<LifecycleRule> rules, Optional<String> minimumSize) {
+
+        LifecycleRules toRules() {
+            return new LifecycleRules(rules, minimumSize.orElse(LifecycleRules.DEFAULT_MINIMUM_SIZE));
+        }
+    }
+
     /**
      * Parses the rules. Throws {@link FlareException} if they are invalid.
      *
      * @param minio true to accept MinIO's forms and limits too
      */
-    static LifecycleRules parse(byte[] document, String minimumSize, boolean minio) {
+    static Document parse(byte[] document, boolean minio) {
         Supplier<String> newId = () -> UUID.randomUUID().toString();
         return parse(
                 document,
-                minimumSize,
                 rule -> minio
                         ? rule(MinioLifecycle.toS3(rule), Noncurrent.MAX_KEPT, newId)
                         : rule(rule, Noncurrent.MAX_KEPT_IN_S3, newId));
@@ -64,17 +71,15 @@ final class LifecycleXml {
      * Numbers the rules that have no ID instead of giving them random IDs, so that the result can be compared. Accepts
      * every document that a bucket can return.
      */
-    static LifecycleRules parseWithStableIds(byte[] document) {
+    static Document parseWithStableIds(byte[] document) {
         AtomicInteger count = new AtomicInteger();
         return parse(
-                document,
-                LifecycleRules.DEFAULT_MINIMUM_SIZE,
-                rule -> rule(rule, Noncurrent.MAX_KEPT, () -> "unnamed-rule-" + count.incrementAndGet()));
+                document, rule -> rule(rule, Noncurrent.MAX_KEPT, () -> "unnamed-rule-" + count.incrementAndGet()));
     }
 
-    private static LifecycleRules parse(
-            byte[] document, String minimumSize, Function<XmlElement, LifecycleRule> parser) {
-        XmlElement root = XmlElement.parse(document, ROOT, MAX_ELEMENTS).allowOnly("Rule");
+    private static Document parse(byte[] document, Function<XmlElement, LifecycleRule> parser) {
+        XmlElement root =
+                XmlElement.parse(document, ROOT, MAX_ELEMENTS).allowOnly("Rule", LifecycleRules.MINIMUM_SIZE_FIELD);
         List<XmlElement> listed = root.all("Rule");
         if (listed.isEmpty() || listed.size() > LifecycleRules.MAX_RULES) {
             throw XmlElement.malformed("A lifecycle configuration must have 1 to " + LifecycleRules.MAX_RULES
@@ -88,7 +93,21 @@ final class LifecycleXml {
                         "ID", rule.id(), "Rule IDs must be unique, but two rules have the ID '" + rule.id() + "'");
             }
         }
-        return new LifecycleRules(rules, minimumSize);
+        return new Document(
+                rules, root.optionalValue(LifecycleRules.MINIMUM_SIZE_FIELD).map(LifecycleXml::minimumSize));
+    }
+
+    private static String minimumSize(String value) {
+        return switch (value) {
+            case LifecycleRules.DEFAULT_MINIMUM_SIZE, LifecycleRules.MINIMUM_SIZE_BY_CLASS -> value;
+            case LifecycleRules.NO_MINIMUM_SIZE_VALUE -> LifecycleRules.NO_MINIMUM_SIZE;
+            default ->
+                throw S3Errors.invalid(
+                        LifecycleRules.MINIMUM_SIZE_FIELD,
+                        value,
+                        LifecycleRules.DEFAULT_MINIMUM_SIZE + ", " + LifecycleRules.MINIMUM_SIZE_BY_CLASS + " or "
+                                + LifecycleRules.NO_MINIMUM_SIZE_VALUE);
+        };
     }
 
     private static LifecycleRule rule(XmlElement rule, int maxKept, Supplier<String> newId) {
@@ -301,8 +320,21 @@ final class LifecycleXml {
         return date;
     }
 
+    /** Writes S3's document, which has no minimum size. */
     static byte[] write(LifecycleRules rules) {
-        return XmlWriter.document(ROOT, out -> rules.rules().forEach(rule -> write(out, rule)));
+        return write(new Document(rules.rules(), Optional.empty()));
+    }
+
+    /** Includes the minimum size only if there are transitions, because it has no effect otherwise. */
+    static byte[] write(Document document) {
+        return XmlWriter.document(ROOT, out -> {
+            document.rules().forEach(rule -> write(out, rule));
+            document.minimumSize()
+                    .filter(_ -> document.toRules().hasTransitions())
+                    .map(size ->
+                            size.equals(LifecycleRules.NO_MINIMUM_SIZE) ? LifecycleRules.NO_MINIMUM_SIZE_VALUE : size)
+                    .ifPresent(size -> out.element(LifecycleRules.MINIMUM_SIZE_FIELD, size));
+        });
     }
 
     private static void write(XmlWriter out, LifecycleRule rule) {

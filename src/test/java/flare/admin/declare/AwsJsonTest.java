@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class AwsJsonTest {
 
@@ -28,12 +29,17 @@ class AwsJsonTest {
                         + "</Rule></LifecycleConfiguration>");
     }
 
-    @Test
-    void rejectsAMinimumSizeThatWouldAffectATransition() {
-        assertThatThrownBy(() -> lifecycle("""
-                        {'TransitionDefaultMinimumObjectSize': 'all_storage_classes_128K', 'Rules': [
-                          {'Filter': {}, 'Transitions': [{'Days': 1, 'StorageClass': 'STANDARD_IA'}]}]}
-                        """)).hasMessageContaining("ObjectSizeGreaterThan");
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "'Transitions': [{'StorageClass': 'GLACIER'}]",
+                "'Transition': {'StorageClass': 'GLACIER'}",
+                "'NoncurrentVersionTransitions': [{'StorageClass': 'GLACIER'}]",
+                "'NoncurrentVersionTransition': {'StorageClass': 'GLACIER'}"
+            })
+    void keepsAMinimumSizeThatAffectsATransition(String action) {
+        assertThat(lifecycle("{'TransitionDefaultMinimumObjectSize': 'none', 'Rules': [{" + action + "}]}"))
+                .contains("<TransitionDefaultMinimumObjectSize>none</");
     }
 
     /** XML cannot express these mistakes, so the server would see a valid rule that covers more objects. */

@@ -13,8 +13,6 @@ import java.util.stream.Stream;
 /** Fuzz targets for the XML documents that configure a bucket. */
 public final class BucketDocumentTargets {
 
-    private static final String MINIMUM_SIZE = "all_storage_classes_128K";
-
     private static final String LIFECYCLE = """
             <LifecycleConfiguration><Rule><ID>a</ID><Status>Enabled</Status><Filter><And><Prefix>logs/</Prefix>
             <Tag><Key>b</Key><Value>2</Value></Tag><Tag><Key>a</Key><Value>1</Value></Tag>
@@ -59,15 +57,15 @@ public final class BucketDocumentTargets {
     }
 
     private static void lifecycle(byte[] input) {
-        LifecycleRules rules = LifecycleXml.parse(input, MINIMUM_SIZE, true);
+        LifecycleRules rules = LifecycleXml.parse(input, true).toRules();
         byte[] returned = LifecycleXml.write(rules);
         LifecycleRules again;
         try {
-            again = LifecycleXml.parse(returned, MINIMUM_SIZE, true);
+            again = LifecycleXml.parse(returned, true).toRules();
         } catch (FlareException e) {
             throw new AssertionError("the returned rules are rejected", e);
         }
-        Target.require(again.equals(rules), "rules are read back as they were written");
+        Target.require(again.rules().equals(rules.rules()), "rules are read back as they were written");
     }
 
     private static void encryption(byte[] input) {
