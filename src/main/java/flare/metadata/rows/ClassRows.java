@@ -71,16 +71,14 @@ public record ClassRows(RowReader rows) {
     }
 
     /**
-     * Returns true if a version is on the SSDs and is not marked for the hard disks yet. Only the first blob is
-     * checked, because a version can have thousands of blobs.
+     * Returns true if a version has data on the SSDs and is not marked for the hard disks yet. The parts of a
+     * multipart version can be in different classes, because each gets its class when it is uploaded.
      */
     public boolean needsMove(long version) {
         ExtentsRow extents = rows.readOr(Family.EXTENTS, Keys.number(version), ExtentsRow.getDefaultInstance());
         ClusterSettings settings = settings();
         return !extents.getTransitioned()
-                && classesOf(extents)
-                        .limit(1)
-                        .anyMatch(kind -> settings.resolve(kind) != settings.resolve(DiskClass.HDD));
+                && classesOf(extents).anyMatch(kind -> settings.resolve(kind) != settings.resolve(DiskClass.HDD));
     }
 
     /** Returns the class of each blob, or of its latest successor. */
