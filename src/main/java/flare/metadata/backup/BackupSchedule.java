@@ -256,12 +256,18 @@ public final class BackupSchedule {
                 BackupSource source = export.get()) {
             // An operator's export must not fail because of a backup that can be repeated.
             source.allowPreemption();
+            // Each attempt to write a backup that does not fit would take the space that clients need.
+            requireSpace(file, disk, source.remainingBytes());
             for (Optional<byte[]> piece = source.next(); piece.isPresent(); piece = source.next()) {
-                if (disk.getUsableSpace() < destination.reserve() * disk.getTotalSpace()) {
-                    throw new IOException("the disk of " + file.getParent() + " has too little free space");
-                }
+                requireSpace(file, disk, 0);
                 out.write(piece.get());
             }
+        }
+    }
+
+    private void requireSpace(Path file, FileStore disk, long bytes) throws IOException {
+        if (disk.getUsableSpace() - bytes < destination.reserve() * disk.getTotalSpace()) {
+            throw new IOException("the disk of " + file.getParent() + " has too little free space");
         }
     }
 

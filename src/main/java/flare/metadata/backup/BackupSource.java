@@ -71,6 +71,11 @@ public final class BackupSource implements Closeable {
         return header;
     }
 
+    /** Returns the size of the files that have not been read yet. */
+    long remainingBytes() {
+        return files.stream().mapToLong(file -> file.toFile().length()).sum();
+    }
+
     public boolean begun() {
         return begun.get();
     }

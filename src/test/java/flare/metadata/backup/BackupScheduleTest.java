@@ -5,12 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import flare.config.BackupSettings;
 import flare.util.io.DurableFiles;
 import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.io.UncheckedIOException;
+import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -21,6 +24,8 @@ import org.junit.jupiter.api.io.TempDir;
 class BackupScheduleTest {
     private Instant now = Instant.parse("2027-01-01T00:00:00Z");
     private long logIndex;
+
+    private final List<BackupSource> exports = new ArrayList<>();
 
     @TempDir
     Path root;
@@ -68,6 +73,19 @@ class BackupScheduleTest {
 
         assertThat(run("node1", 1.1).problem()).get().asString().contains("too little free space");
         assertThat(backups()).hasSize(2).isEqualTo(before);
+    }
+
+    @Test
+    void doesNotBeginABackupThatCannotFit() throws IOException {
+        FileStore disk = Files.getFileStore(root);
+        try (RandomAccessFile sparse =
+                new RandomAccessFile(root.resolve("state/000009.sst").toFile(), "rw")) {
+            sparse.setLength(1L << 40);
+        }
+        double allButOneGibibyte = (double) (disk.getUsableSpace() - (1 << 30)) / disk.getTotalSpace();
+
+        assertThat(run("node1", allButOneGibibyte).problem()).get().asString().contains("too little free space");
+        assertThat(exports).isNotEmpty().noneMatch(BackupSource::begun);
     }
 
     @Test
@@ -136,8 +154,9 @@ class BackupScheduleTest {
 
     private BackupSource export() {
         try {
-            return new BackupSource(
-                    new BackupHeader(new UUID(1, 2), 0, 1, 1, ++logIndex, now, "0"), root.resolve("state"), () -> {});
+            exports.add(new BackupSource(
+                    new BackupHeader(new UUID(1, 2), 0, 1, 1, ++logIndex, now, "0"), root.resolve("state"), () -> {}));
+            return exports.getLast();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
