@@ -16,6 +16,8 @@ import java.util.stream.Stream;
 /** Decides whether a disk class can store data as safely as the default class. */
 public record ClassRows(RowReader rows) {
 
+    private static final int MAX_CHECKED_PARTS = 16;
+
     public ClusterSettings settings() {
         return ValueCodec.decode(MetaRows.cluster(rows)).settings();
     }
@@ -72,13 +74,21 @@ public record ClassRows(RowReader rows) {
 
     /**
      * Returns true if a version has data on the SSDs and is not marked for the hard disks yet. The parts of a
-     * multipart version can be in different classes, because each gets its class when it is uploaded.
+     * multipart version can be in different classes, because each gets its class when it is uploaded. Only a sample of
+     * them is checked, because a page of versions could otherwise need millions of lookups.
      */
     public boolean needsMove(long version) {
         ExtentsRow extents = rows.readOr(Family.EXTENTS, Keys.number(version), ExtentsRow.getDefaultInstance());
         ClusterSettings settings = settings();
+        ExtentsRow.Builder sample = ExtentsRow.newBuilder();
+        int parts = extents.getSlicesCount();
+        int sampled = Math.min(parts, MAX_CHECKED_PARTS);
+        for (int index = 0; index < sampled; index++) {
+            sample.addSlices(extents.getSlices(index * (parts - 1) / Math.max(1, sampled - 1)));
+        }
         return !extents.getTransitioned()
-                && classesOf(extents).anyMatch(kind -> settings.resolve(kind) != settings.resolve(DiskClass.HDD));
+                && classesOf(sample.build())
+                        .anyMatch(kind -> settings.resolve(kind) != settings.resolve(DiskClass.HDD));
     }
 
     /** Returns the class of each blob, or of its latest successor. */

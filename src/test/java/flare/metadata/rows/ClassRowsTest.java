@@ -30,6 +30,7 @@ class ClassRowsTest {
     @CsvSource({
         "HDD, HDD DEFAULT HDD, true",
         "HDD, DEFAULT HDD, true",
+        "HDD, HDD HDD HDD HDD HDD HDD HDD HDD HDD HDD HDD HDD HDD HDD HDD HDD HDD HDD HDD DEFAULT, true",
         "HDD, HDD HDD, false",
         "SSD, DEFAULT SSD, true",
         "SSD, DEFAULT DEFAULT, false"
