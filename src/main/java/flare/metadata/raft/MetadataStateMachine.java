@@ -78,7 +78,7 @@ final class MetadataStateMachine extends BaseStateMachine {
         return applied.get();
     }
 
-    /** Returns the CPU time of the apply thread, which stands still while the thread hangs. It is -1 if unknown. */
+    /** Returns the CPU time of the apply thread, which stands still while the thread hangs. It is -1 if unknown, and during an installation. */
     long applyCpuNanos() {
         if (isInstallingSnapshot()) {
             // A peer that is elected now must step down, because the other voters can serve much sooner.
@@ -137,9 +137,11 @@ final class MetadataStateMachine extends BaseStateMachine {
         return latest == null ? -1 : latest.position().index();
     }
 
-    private long snapshotBytes() {
+    private boolean isSnapshotOverdue() {
         Snapshots.Snapshot latest = snapshots.latest();
-        return latest == null ? 0 : latest.digests().bytes();
+        return pace.isOverdue(
+                latest == null ? 0 : latest.digests().bytes(),
+                Runtime.getRuntime().maxMemory());
     }
 
     @Override
@@ -303,7 +305,7 @@ final class MetadataStateMachine extends BaseStateMachine {
             reply = apply(position, data);
         }
         updateLastAppliedTermIndex(entry.getTerm(), entry.getIndex());
-        if (pace.isDueAfter(data.size()) && (pace.isOverdue(snapshotBytes()) || !host.isFollowerCatchingUp())) {
+        if (pace.isDueAfter(data.size()) && (isSnapshotOverdue() || !host.isFollowerCatchingUp())) {
             host.snapshotDue();
         }
         return CompletableFuture.completedFuture(reply);

@@ -21,7 +21,8 @@ final class SnapshotPace {
     /** The multiple for a large snapshot, whose transfer takes longer. Ratis keeps about 200 bytes of heap per entry. */
     private static final int MAX_OVERDUE = 8;
 
-    private static final long BYTES_PER_MULTIPLE = 256 << 20;
+    private static final long SNAPSHOT_BYTES_PER_MULTIPLE = 256 << 20;
+    private static final long HEAP_BYTES_PER_MULTIPLE = 128 << 20;
 
     private final long maxEntries;
     private final long maxBytes;
@@ -68,8 +69,9 @@ final class SnapshotPace {
     }
 
     /** Returns true if the log is so long that a snapshot must be taken even if a follower is catching up. */
-    boolean isOverdue(long snapshotBytes) {
-        int multiple = Math.clamp(snapshotBytes / BYTES_PER_MULTIPLE, OVERDUE, MAX_OVERDUE);
+    boolean isOverdue(long snapshotBytes, long heapBytes) {
+        long affordable = Math.min(snapshotBytes / SNAPSHOT_BYTES_PER_MULTIPLE, heapBytes / HEAP_BYTES_PER_MULTIPLE);
+        int multiple = Math.clamp(affordable, OVERDUE, MAX_OVERDUE);
         return entries / multiple >= maxEntries || bytes / multiple >= maxBytes;
     }
 

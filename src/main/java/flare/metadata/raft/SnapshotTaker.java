@@ -41,10 +41,13 @@ final class SnapshotTaker {
 
     /** Returns once a snapshot of the current state is published. */
     void finish(ReplicatedState state) throws IOException {
-        if (pending.isPresent()) {
-            // The last snapshot then reads only the tables that are newer than this one.
+        // Publish a verified snapshot, so that the last one reads only newer tables. A failed one is taken again.
+        if (pending.filter(one ->
+                        one.verified.handle((_, failure) -> failure == null).join())
+                .isPresent()) {
             publish();
         }
+        discard();
         if (hasChanged(state)) {
             snapshots.take(state);
         }

@@ -5,14 +5,16 @@ import flare.util.io.IoReason;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
+import org.apache.ratis.proto.RaftProtos.FileChunkProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto.SnapshotChunkProto;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.util.function.CheckedConsumer;
 
 /**
  * Rejects snapshots while the peer's log directory is missing. Ratis would create the missing directories with default
@@ -24,13 +26,27 @@ import org.apache.ratis.server.protocol.TermIndex;
  */
 public final class SnapshotInterceptor extends RejectingInterceptor {
 
+    private static final long SYNC_BYTES = 8 << 20;
+
     private final Path logDirectory;
     private final Supplier<Optional<RaftServer.Division>> division;
-    final Set<Path> synced = ConcurrentHashMap.newKeySet();
+    private final Path incoming;
+    private final CheckedConsumer<Path, IOException> sync;
+    private final Set<Path> unsynced = new HashSet<>();
+    private long unsyncedBytes;
     private volatile String transferId = "";
 
     public SnapshotInterceptor(Path logDirectory, Supplier<Optional<RaftServer.Division>> division) {
+        this(logDirectory, division, DurableFiles::sync);
+    }
+
+    SnapshotInterceptor(
+            Path logDirectory,
+            Supplier<Optional<RaftServer.Division>> division,
+            CheckedConsumer<Path, IOException> sync) {
         this.logDirectory = logDirectory;
+        this.incoming = logDirectory.resolveSibling("tmp");
+        this.sync = sync;
         this.division = division;
     }
 
@@ -52,33 +68,39 @@ public final class SnapshotInterceptor extends RejectingInterceptor {
     private Optional<String> admit(SnapshotChunkProto chunk) {
         if (chunk.getRequestIndex() == 0) {
             transferId = chunk.getRequestId();
-            synced.clear();
             try {
-                DurableFiles.deleteTree(logDirectory.resolveSibling("tmp"));
+                DurableFiles.deleteTree(incoming);
             } catch (IOException e) {
                 transferId = "";
                 return Optional.of("Cannot delete an interrupted snapshot transfer: " + IoReason.of(e));
             }
         }
         return chunk.getRequestId().equals(transferId)
-                ? syncCompleteFiles(chunk)
+                ? syncEarlierChunks(chunk)
                 : Optional.of("Another snapshot transfer has replaced this one");
     }
 
     /**
-     * Syncs the earlier files when a new one begins. Otherwise, the last request would wait for gigabytes to reach the
-     * disk, and the leader would start over after its timeout.
+     * Syncs the earlier chunks every few MiB. The leader would start over, or even step down, if one request had to wait
+     * for gigabytes to reach the disk.
      */
-    private Optional<String> syncCompleteFiles(SnapshotChunkProto chunk) {
-        Path incoming = logDirectory.resolveSibling("tmp");
-        if (chunk.getFileChunksList().stream().noneMatch(part -> part.getOffset() == 0) || Files.notExists(incoming)) {
-            return Optional.empty();
-        }
+    private Optional<String> syncEarlierChunks(SnapshotChunkProto chunk) {
         try {
-            for (Path file : DurableFiles.files(incoming)) {
-                if (file.toString().endsWith(".sst") && synced.add(file)) {
-                    DurableFiles.sync(file);
+            if (unsyncedBytes >= SYNC_BYTES) {
+                for (Path file : unsynced) {
+                    // Ratis stores nothing if it already has the snapshot.
+                    if (Files.exists(file)) {
+                        sync.accept(file);
+                    }
                 }
+                unsynced.clear();
+                unsyncedBytes = 0;
+            }
+            for (FileChunkProto part : chunk.getFileChunksList()) {
+                Path name = Path.of(part.getFilename());
+                unsynced.add(incoming.resolve("snapshot-" + transferId)
+                        .resolve(name.subpath(Math.max(0, name.getNameCount() - 2), name.getNameCount())));
+                unsyncedBytes += part.getData().size();
             }
             return Optional.empty();
         } catch (IOException e) {

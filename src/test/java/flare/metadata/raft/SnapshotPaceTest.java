@@ -32,18 +32,19 @@ class SnapshotPaceTest {
     @Test
     void isOverdueAtAMultipleOfTheThreshold() {
         assertThat(pace.isDueAfter(3_999)).isTrue();
-        assertThat(pace.isOverdue(0)).isFalse();
+        assertThat(pace.isOverdue(0, 1L << 30)).isFalse();
         assertThat(pace.isDueAfter(1)).isFalse();
-        assertThat(pace.isOverdue(0)).isTrue();
+        assertThat(pace.isOverdue(0, 1L << 30)).isTrue();
     }
 
     @Test
     void waitsUpToTwiceAsLongForTheTransferOfALargeSnapshot() {
         assertThat(pace.isDueAfter(7_999)).isTrue();
-        assertThat(pace.isOverdue(1L << 30)).isTrue();
-        assertThat(pace.isOverdue(2L << 30)).isFalse();
+        assertThat(pace.isOverdue(1L << 30, 1L << 30)).isTrue();
+        assertThat(pace.isOverdue(2L << 30, 1L << 30)).isFalse();
+        assertThat(pace.isOverdue(2L << 30, 256 << 20)).as("with a small heap").isTrue();
         assertThat(pace.isDueAfter(1)).isFalse();
-        assertThat(pace.isOverdue(100L << 30)).isTrue();
+        assertThat(pace.isOverdue(100L << 30, 1L << 30)).isTrue();
     }
 
     @Test

@@ -5,9 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto.SnapshotChunkProto;
+import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -17,11 +20,13 @@ class SnapshotInterceptorTest {
     @TempDir
     Path storage;
 
+    private final List<Path> synced = new ArrayList<>();
     private SnapshotInterceptor interceptor;
 
     @BeforeEach
     void create() throws IOException {
-        interceptor = new SnapshotInterceptor(Files.createDirectory(storage.resolve("current")), Optional::empty);
+        interceptor = new SnapshotInterceptor(
+                Files.createDirectory(storage.resolve("current")), Optional::empty, synced::add);
     }
 
     @Test
@@ -45,17 +50,21 @@ class SnapshotInterceptorTest {
     }
 
     @Test
-    void syncsEachTableWhenTheNextFileBegins() throws IOException {
-        Path table = receive("only", 0);
-        InstallSnapshotRequestProto.Builder next = chunk("only", 1).toBuilder();
+    void syncsALargeTableWhileItArrives() throws IOException {
+        receive("only", 0);
+        Path table = Files.createFile(Files.createDirectory(storage.resolve("tmp/snapshot-only/snapshot.1_9"))
+                .resolve("000007.sst"));
 
-        next.getSnapshotChunkBuilder().addFileChunksBuilder().setOffset(1 << 20);
-        assertThat(interceptor.findRejection(next.build())).isEmpty();
-        assertThat(interceptor.synced).isEmpty();
+        for (int index = 1; index <= 20; index++) {
+            InstallSnapshotRequestProto.Builder next = chunk("only", index).toBuilder();
+            next.getSnapshotChunkBuilder()
+                    .addFileChunksBuilder()
+                    .setFilename("sm/snapshot.1_9/000007.sst")
+                    .setData(ByteString.copyFrom(new byte[1 << 20]));
+            assertThat(interceptor.findRejection(next.build())).isEmpty();
+        }
 
-        next.getSnapshotChunkBuilder().getFileChunksBuilder(0).setOffset(0);
-        assertThat(interceptor.findRejection(next.build())).isEmpty();
-        assertThat(interceptor.synced).containsExactly(table);
+        assertThat(synced).containsExactly(table, table);
     }
 
     /** Passes a chunk through the interceptor, and stores it where Ratis does. */
