@@ -10,7 +10,7 @@ public final class CpuLoad {
 
     private CpuLoad() {}
 
-    /** Returns true if the CPUs were almost always busy since the previous call. */
+    /** Returns true if the CPUs were almost always busy since any code in this JVM last asked for their load. */
     public static boolean isSaturated() {
         return ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class).getCpuLoad() > SATURATED;
     }

@@ -7,15 +7,16 @@ import java.util.function.LongSupplier;
 /** Lets a worker run for only a fifth of the time while other work needs the machine. */
 public final class YieldingWorker extends ForwardingWorker {
 
-    /** The first check after a step may see the load of that step. The following ones see only other work. */
-    private static final Duration CHECK_INTERVAL = Duration.ofMillis(200);
+    /** The least time between two checks of the load. Only a check after a pause excludes the worker's own load. */
+    private static final long CHECK_NANOS = Duration.ofMillis(200).toNanos();
 
     private static final int PAUSE_FACTOR = 4;
     private static final Duration MAX_PAUSE = Duration.ofMinutes(1);
 
     private final BooleanSupplier isMachineBusy;
     private final LongSupplier nanoTime;
-    private Duration owedPause = Duration.ZERO;
+    private long uncheckedNanos;
+    private long owedNanos;
     private boolean yields;
 
     public YieldingWorker(Worker worker, BooleanSupplier isMachineBusy, LongSupplier nanoTime) {
@@ -26,19 +27,20 @@ public final class YieldingWorker extends ForwardingWorker {
 
     @Override
     public Step step() {
-        if (owedPause.compareTo(CHECK_INTERVAL) >= 0 && !isMachineBusy.getAsBoolean()) {
-            owedPause = Duration.ZERO;
+        if (yields || uncheckedNanos >= CHECK_NANOS) {
+            uncheckedNanos = 0;
+            yields = owedNanos >= CHECK_NANOS && isMachineBusy.getAsBoolean();
         }
-        yields = owedPause.compareTo(CHECK_INTERVAL) >= 0;
         if (yields) {
-            owedPause = owedPause.minus(CHECK_INTERVAL);
-            return new Step.Paced(CHECK_INTERVAL);
+            owedNanos -= CHECK_NANOS;
+            return new Step.Paced(Duration.ofNanos(CHECK_NANOS));
         }
         long startNanos = nanoTime.getAsLong();
         Step step = worker.step();
         if (step instanceof Step.Busy) {
             long tookNanos = nanoTime.getAsLong() - startNanos;
-            owedPause = owedPause.plusNanos(Math.min(PAUSE_FACTOR * tookNanos, MAX_PAUSE.toNanos()));
+            uncheckedNanos += tookNanos;
+            owedNanos = Math.min(owedNanos + PAUSE_FACTOR * tookNanos, MAX_PAUSE.toNanos());
         }
         return step;
     }

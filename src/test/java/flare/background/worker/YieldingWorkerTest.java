@@ -53,6 +53,17 @@ class YieldingWorkerTest {
     }
 
     @Test
+    void oneIdleMomentDoesNotCancelThePause() {
+        runUntil(Duration.ofSeconds(1));
+        busy = false;
+        runUntil(Duration.ofSeconds(2));
+        busy = true;
+        runUntil(Duration.ofSeconds(10));
+
+        assertThat(steps).isEqualTo(2);
+    }
+
+    @Test
     void addsUpThePausesOfShortSteps() {
         stepTime = Duration.ofMillis(1);
         runUntil(Duration.ofSeconds(10));
