@@ -68,6 +68,9 @@ public final class OrphanSweep implements Worker {
     /** With the default interval, long passes start this many times their duration apart. */
     private static final int PERIOD_FACTOR = 10;
 
+    /** Limits the pause after a pass that was long only because it had to wait, such as for a node. */
+    private static final Duration MAX_PAUSE = Duration.ofDays(1);
+
     private static final class Visit {
         final Query.NodeUsage usage;
         Optional<ChunkId> after = Optional.empty();
@@ -399,7 +402,9 @@ public final class OrphanSweep implements Worker {
         saved.ifPresent(SavedScan::end);
         long tookNanos = nanoTime.getAsLong() - passBeganNanos;
         if (settings.orphanInterval().equals(DEFAULT_INTERVAL)) {
-            nextPassNanos = passBeganNanos + Math.max(settings.orphanInterval().toNanos(), PERIOD_FACTOR * tookNanos);
+            nextPassNanos = passBeganNanos
+                    + Math.clamp(
+                            PERIOD_FACTOR * tookNanos, DEFAULT_INTERVAL.toNanos(), tookNanos + MAX_PAUSE.toNanos());
         }
         limitLifted = false;
         lastPass = Optional.of(new Findings(pass.checked, pass.orphans, pass.inFlight, List.copyOf(skipped)));
