@@ -48,7 +48,7 @@ public final class EntryBatch implements RowReader, AutoCloseable {
     private final Map<Long, BucketPrefixes> prefixes = new TreeMap<>();
     private final List<BucketId> removedBuckets = new ArrayList<>();
     private final Map<NodeId, UsageRow.Builder> usages = new TreeMap<>();
-    private final Set<Family> listedDeleted = EnumSet.noneOf(Family.class);
+    private final Set<Family> scannedDeleted = EnumSet.noneOf(Family.class);
     private final Set<Family> changed = EnumSet.noneOf(Family.class);
 
     private boolean written;
@@ -107,8 +107,8 @@ public final class EntryBatch implements RowReader, AutoCloseable {
     public void delete(Family family, byte[] key) {
         changed.add(family);
         store.rowCache.invalidate(family, key);
-        if (family.isListed()) {
-            listedDeleted.add(family);
+        if (family.isScannedOften()) {
+            scannedDeleted.add(family);
         }
         try {
             batch.delete(store.handle(family), key);
@@ -291,7 +291,7 @@ public final class EntryBatch implements RowReader, AutoCloseable {
     public void write(PositionRow position) throws IOException {
         put(Family.META, Keys.POSITION, position);
         try {
-            store.write(batch, listedDeleted);
+            store.write(batch, scannedDeleted);
             written = true;
         } catch (RocksDBException e) {
             throw Store.failure("Cannot write entry " + position.getIndex() + " to the metadata store", e);

@@ -88,7 +88,7 @@ public enum Family {
     }
 
     /** Returns true if S3 list requests or lifecycle commands scan this family. Many tombstones slow them down. */
-    boolean isListed() {
+    boolean isScannedOften() {
         return this == OBJECT || this == VERSION || this == UPLOAD || this == AGE;
     }
 

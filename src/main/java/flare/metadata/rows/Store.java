@@ -41,7 +41,7 @@ import org.rocksdb.WriteOptions;
 public final class Store implements AutoCloseable {
 
     /**
-     * A flush is triggered when the memtable of a {@link Family#isListed listed} family has this many tombstones.
+     * A flush is triggered when the memtable of an {@link Family#isScannedOften often scanned} family has this many tombstones.
      * Memtables are never compacted, and each tombstone adds about 0.1 µs to every scan that crosses it.
      */
     static final long MAX_DELETES_IN_MEMORY = 32_768;
@@ -235,19 +235,19 @@ public final class Store implements AutoCloseable {
     /**
      * Writes a batch. Call only from the writer thread.
      *
-     * @param listedDeleted the column families that the batch deletes rows from, if they are listed
+     * @param scannedDeleted the column families that the batch deletes rows from, if they are scanned often
      */
-    void write(WriteBatchWithIndex batch, Set<Family> listedDeleted) throws RocksDBException {
+    void write(WriteBatchWithIndex batch, Set<Family> scannedDeleted) throws RocksDBException {
         db.write(unlogged, batch);
         entriesInMemory++;
-        if (entriesInMemory >= MAX_ENTRIES_IN_MEMORY || hasManyDeletes(listedDeleted)) {
+        if (entriesInMemory >= MAX_ENTRIES_IN_MEMORY || hasManyDeletes(scannedDeleted)) {
             entriesInMemory = 0;
             flush(false);
         }
     }
 
-    private boolean hasManyDeletes(Set<Family> listedDeleted) throws RocksDBException {
-        for (Family family : listedDeleted) {
+    private boolean hasManyDeletes(Set<Family> scannedDeleted) throws RocksDBException {
+        for (Family family : scannedDeleted) {
             if (deletesInMemory(family) > MAX_DELETES_IN_MEMORY) {
                 return true;
             }

@@ -57,7 +57,10 @@ public record StoreMemory(long writeBufferBytes, long blockCacheBytes, Optional<
             this.stores = stores;
         }
 
-        /** A new peer opens an empty store before it receives a snapshot, so a much larger store gets a new cache. */
+        /**
+         * A new peer opens an empty store before it receives a snapshot, so a much larger store gets a new cache. The
+         * smaller one stays open, because other stores may use it.
+         */
         synchronized Cache get(long bytes) {
             if (cache == null || bytes >= 2 * capacity) {
                 cache = newCache(bytes);
