@@ -32,10 +32,10 @@ record Values(Inputs inputs) {
         return isDocumentText(node.text()) ? node.text() : file(node);
     }
 
-    /** Rejects a repeated field, because HOCON keeps only its last value, and the lost value may be a Deny. */
+    /** Rejects a repeated or dropped field, because the value that HOCON has lost may be a Deny or a filter. */
     private static String json(HoconNode document) {
         String json = document.json();
-        document.findRepetition().ifPresent(mistake -> {
+        document.findRepetition().or(document::findDroppedField).ifPresent(mistake -> {
             throw mistake;
         });
         return json;

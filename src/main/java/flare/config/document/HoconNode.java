@@ -122,6 +122,23 @@ public final class HoconNode {
                         + " would replace the earlier one. Write each field once, and put several values in a list"));
     }
 
+    /** Returns the error for a field within this value that is missing because its optional variable is unset. */
+    public Optional<InvalidSettingException> findDroppedField() {
+        if (!(value instanceof ConfigObject block)) {
+            return isList() ? findDroppedField(elements()) : Optional.empty();
+        }
+        return outline.optionalFields()
+                .filter(name -> !block.containsKey(name))
+                .findFirst()
+                .map(name -> mistake("the field '" + name + "' would be left out, because its variable is not set."
+                        + " Set the variable, or assign a default to the field first"))
+                .or(() -> findDroppedField(entries().values()));
+    }
+
+    private static Optional<InvalidSettingException> findDroppedField(Collection<HoconNode> nodes) {
+        return nodes.stream().flatMap(node -> node.findDroppedField().stream()).findFirst();
+    }
+
     /** Renders the value as JSON with sorted keys. A repeated field has its last value. */
     public String json() {
         return value.render(ConfigRenderOptions.concise());

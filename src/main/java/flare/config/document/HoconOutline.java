@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * The structure of a HOCON value as it was written. The library has no limit on nesting, and silently keeps only the
@@ -63,6 +64,13 @@ final class HoconOutline {
             }
         }
         return Optional.empty();
+    }
+
+    /** Returns the fields of this block whose only value is an optional variable. */
+    Stream<String> optionalFields() {
+        return children.entrySet().stream()
+                .filter(field -> !field.getValue().isBlock && !field.getValue().isOtherValue)
+                .map(Map.Entry::getKey);
     }
 
     private HoconOutline addChild(String name) {

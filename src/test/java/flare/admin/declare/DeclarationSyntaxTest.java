@@ -35,6 +35,21 @@ class DeclarationSyntaxTest {
     @ParameterizedTest
     @ValueSource(
             strings = {
+                "buckets.abc.lifecycle.Rules = [{Status = Enabled, Expiration.Days = 1, Filter.Prefix = ${?UNSET}}]",
+                "policies.y.Statement {RULE, Condition.IpAddress {'aws:SourceIp' = ${?UNSET}}}",
+                "policies.y.Statement = [{RULE}, {RULE, Condition = ${?UNSET}}]"
+            })
+    void rejectsAFieldOfADocumentThatAnUnsetVariableWouldDrop(String text) {
+        assertThatThrownBy(() -> read(text))
+                .isInstanceOf(InvalidSettingException.class)
+                .hasMessageContaining("variable is not set");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "policies.y.Statement {RULE, Sid = ${?SECRET}}",
+                "policies.y.Statement {RULE, Sid = a, Sid = ${?UNSET}}",
                 "policies.y.Statement = [{RULE}\n{RULE}, {RULE},] [{RULE}]",
                 "policies.y.Statement {RULE, Sid = a, Sid = ${?SECRET}} // Sid = b",
                 "policies.y.Statement {RULE, Sid = '''a'\nSid = [b''''}",
