@@ -36,7 +36,7 @@ final class TableFiles {
     /** Merges one run of small tables of at most {@code spareBytes}. */
     void maintain(long spareBytes) throws RocksDBException {
         List<LiveFileMetaData> run = findRun(db.getLiveFilesMetaData(), Math.min(spareBytes, MAX_MERGED_BYTES));
-        if (run.size() >= MIN_MERGED_TABLES) {
+        if (isWorthMerging(run)) {
             merge(run);
         }
     }
@@ -49,7 +49,7 @@ final class TableFiles {
             boolean mergeable =
                     table.level() > 0 && !table.beingCompacted() && table.size() < Math.min(SMALL_BYTES, maxBytes);
             if (!mergeable || bytes + table.size() > maxBytes || !continues(run, table)) {
-                if (run.size() >= MIN_MERGED_TABLES) {
+                if (isWorthMerging(run)) {
                     break;
                 }
                 run.clear();
@@ -61,6 +61,12 @@ final class TableFiles {
             }
         }
         return run;
+    }
+
+    /** Tables of almost {@link #SMALL_BYTES} fill a merge before there are enough of them. */
+    private static boolean isWorthMerging(List<LiveFileMetaData> run) {
+        return run.size() >= MIN_MERGED_TABLES
+                || run.stream().mapToLong(LiveFileMetaData::size).sum() > MAX_MERGED_BYTES - SMALL_BYTES;
     }
 
     private static boolean continues(List<LiveFileMetaData> run, LiveFileMetaData table) {

@@ -4,11 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import flare.metadata.state.States;
+import flare.testing.Seed;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Random;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -50,6 +52,29 @@ class TableFilesTest {
                         return tables().size() < TableFiles.MIN_MERGED_TABLES * FAMILIES.size();
                     });
             readAll(store, flushes);
+        }
+    }
+
+    @Test
+    void mergesTablesOfWhichOnlyAFewFitInOneMerge() throws Exception {
+        int flushes = TableFiles.MIN_MERGED_TABLES + 3;
+        byte[] incompressible = new byte[10 << 20];
+        new Random(Seed.VALUE).nextBytes(incompressible);
+        try (Store store = Store.open(directory, new StoreMemory(64 << 20, 1 << 20))) {
+            for (int flush = 0; flush < flushes; flush++) {
+                try (WriteBatchWithIndex batch = new WriteBatchWithIndex()) {
+                    batch.put(store.writeHandle(Family.BLOB), Keys.number(flush), incompressible);
+                    store.write(batch, Set.of());
+                }
+                store.flush();
+            }
+
+            await().atMost(Duration.ofSeconds(30))
+                    .ignoreExceptionsInstanceOf(IOException.class)
+                    .until(() -> {
+                        store.compact(Long.MAX_VALUE, Long.MAX_VALUE);
+                        return tables().size() < TableFiles.MIN_MERGED_TABLES;
+                    });
         }
     }
 
