@@ -80,7 +80,7 @@ class MetadataScaleTest {
     void comparesTheStateMachines() throws Exception {
         try (SyntheticObjects large = fill(OBJECTS);
                 SyntheticObjects small = fill(BASELINE)) {
-            print("size (MiB)", small.tableBytes() >> 20, large.tableBytes() >> 20);
+            print("size (MiB)", small.tableBytes() / 1048576.0, large.tableBytes() / 1048576.0);
             compare("lookups per second", small, large, state -> repeat(state, SyntheticObjects::lookUp));
             compare("listings of 1,000 keys per second", small, large, state -> repeat(state, SyntheticObjects::list));
             int batch = SyntheticObjects.ENTRY_COMMANDS;

@@ -82,6 +82,10 @@ public final class SyntheticObjects implements AutoCloseable {
         for (int node = state.query(new Query.ListNodes()).size(); node < NODES.size(); node++) {
             execute(new Command.AddNode(new UUID(2, node), URI.create("http://127.0.0.1:" + (1 + node)), "", 1));
         }
+        // A new server does this at once. Otherwise, it would count all objects during the measurement.
+        while (!state.query(new Query.GetSpace()).counted()) {
+            execute(new Command.CountSpace(ENTRY_COMMANDS, 1));
+        }
         objects = state.query(new Query.GetCounts()).objects();
     }
 
