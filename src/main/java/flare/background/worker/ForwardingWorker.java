@@ -1,11 +1,11 @@
 package flare.background.worker;
 
 /** The base of the wrappers that decide when another worker may take a step. */
-abstract class ForwardingWorker implements Worker {
+public abstract class ForwardingWorker implements Worker {
 
-    final Worker worker;
+    protected final Worker worker;
 
-    ForwardingWorker(Worker worker) {
+    protected ForwardingWorker(Worker worker) {
         this.worker = worker;
     }
 
@@ -22,5 +22,10 @@ abstract class ForwardingWorker implements Worker {
     @Override
     public void stop() {
         worker.stop();
+    }
+
+    @Override
+    public Stats stats() {
+        return worker.stats();
     }
 }

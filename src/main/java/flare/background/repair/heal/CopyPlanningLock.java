@@ -1,5 +1,6 @@
 package flare.background.repair.heal;
 
+import flare.background.worker.ForwardingWorker;
 import flare.background.worker.Worker;
 import flare.config.RepairSettings;
 import java.util.Optional;
@@ -18,7 +19,7 @@ public final class CopyPlanningLock {
     }
 
     public Worker forHealing(Worker heal) {
-        return new Delegate(heal) {
+        return new ForwardingWorker(heal) {
             @Override
             public Step step() {
                 synchronized (CopyPlanningLock.this) {
@@ -31,7 +32,7 @@ public final class CopyPlanningLock {
     }
 
     public Worker forRebalancing(Worker rebalance) {
-        return new Delegate(rebalance) {
+        return new ForwardingWorker(rebalance) {
             private boolean waits;
 
             @Override
@@ -48,23 +49,5 @@ public final class CopyPlanningLock {
                 return waits ? new Stats(stats.done(), stats.left(), "waiting for healing", Optional.empty()) : stats;
             }
         };
-    }
-
-    private abstract static class Delegate implements Worker {
-        final Worker worker;
-
-        Delegate(Worker worker) {
-            this.worker = worker;
-        }
-
-        @Override
-        public String name() {
-            return worker.name();
-        }
-
-        @Override
-        public Stats stats() {
-            return worker.stats();
-        }
     }
 }
