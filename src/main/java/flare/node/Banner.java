@@ -77,7 +77,7 @@ final class Banner {
         });
     }
 
-    /** Counts this machine's disks as it declares them, so that it needs no metadata. Empty without a declaration. */
+    /** Counts the disks of each class from the local settings. Returns empty if no class is declared. */
     private static Optional<String> describeClasses(NodeSettings settings) {
         int declared = settings.disks().size() - settings.defaultDisks();
         if (declared == 0) {

@@ -3,7 +3,7 @@ package flare.util;
 import com.sun.management.OperatingSystemMXBean;
 import java.lang.management.ManagementFactory;
 
-/** The load of the CPUs that this process may use, which in a container are those within its limit. */
+/** Reports the CPU load of the machine, or of the container if it has a CPU limit. */
 public final class CpuLoad {
 
     private static final double SATURATED = 0.8;

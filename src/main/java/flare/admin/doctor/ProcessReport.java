@@ -33,7 +33,7 @@ public record ProcessReport(String name, Status status, List<Finding> checks, Ma
                 || !classOutages().isEmpty();
     }
 
-    /** Reports a declared class that holds data but has no working disk. Readiness covers the default class. */
+    /** Reports a declared class that holds data but has no working disk. The readiness check reports the default class. */
     private List<Finding> classOutages() {
         List<NodeStatus> declared =
                 status.nodes().stream().filter(node -> node.diskClass() != null).toList();

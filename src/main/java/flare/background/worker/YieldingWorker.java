@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
-/** Lets a worker run for only a fifth of the time while other work needs the machine. */
+/** While the machine is busy, pauses a worker for four times as long as it has run, up to a minute at a time. */
 public final class YieldingWorker extends ForwardingWorker {
 
     /** The least time between two checks of the load. Only a check after a pause excludes the worker's own load. */

@@ -256,7 +256,7 @@ public final class BackupSchedule {
                 BackupSource source = export.get()) {
             // An operator's export must not fail because of a backup that can be repeated.
             source.allowPreemption();
-            // Each attempt to write a backup that does not fit would take the space that clients need.
+            // Check the total size first, so that a backup that cannot fit does not fill the disk on every retry.
             requireSpace(file, disk, source.remainingBytes());
             for (Optional<byte[]> piece = source.next(); piece.isPresent(); piece = source.next()) {
                 requireSpace(file, disk, 0);

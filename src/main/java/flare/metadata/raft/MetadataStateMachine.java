@@ -78,7 +78,10 @@ final class MetadataStateMachine extends BaseStateMachine {
         return applied.get();
     }
 
-    /** Returns the CPU time of the apply thread, which stands still while the thread hangs. It is -1 if unknown, and during an installation. */
+    /**
+     * Returns the CPU time of the apply thread, which stops increasing while the thread hangs. Returns -1 if the time is
+     * unknown or a snapshot is being installed.
+     */
     long applyCpuNanos() {
         if (isInstallingSnapshot()) {
             // A peer that is elected now must step down, because the other voters can serve much sooner.

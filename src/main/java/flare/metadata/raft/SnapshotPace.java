@@ -18,7 +18,7 @@ final class SnapshotPace {
     /** Once the log reaches this multiple of the snapshot threshold, a snapshot is taken even if a follower lags. */
     private static final int OVERDUE = 4;
 
-    /** The multiple for a large snapshot, whose transfer takes longer. Ratis keeps about 200 bytes of heap per entry. */
+    /** Replaces {@link #OVERDUE} for large snapshots, which take longer to send. Each log entry takes an estimated 200 bytes of heap. */
     private static final int MAX_OVERDUE = 8;
 
     private static final long SNAPSHOT_BYTES_PER_MULTIPLE = 256 << 20;

@@ -41,7 +41,7 @@ final class SnapshotTaker {
 
     /** Returns once a snapshot of the current state is published. */
     void finish(ReplicatedState state) throws IOException {
-        // Publish a verified snapshot, so that the last one reads only newer tables. A failed one is taken again.
+        // Publish a pending snapshot that passes verification, so that the final snapshot can reuse its digests.
         if (pending.filter(one ->
                         one.verified.handle((_, failure) -> failure == null).join())
                 .isPresent()) {

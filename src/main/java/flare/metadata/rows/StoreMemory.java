@@ -12,13 +12,13 @@ import org.rocksdb.LRUCache;
 /**
  * The sizes of the write buffer and the block cache of a {@link Store}, which are shared by all column families.
  *
- * @param blockCacheBytes 0 to derive the size from that of the store, because RocksDB's Java API cannot resize a cache
+ * @param blockCacheBytes 0 to size the cache from the store when it is opened. RocksDB's Java API cannot resize a cache later.
  */
 public record StoreMemory(long writeBufferBytes, long blockCacheBytes, Optional<SharedCache> shared) {
 
     private static final ByteSize DEFAULT_SIZE = ByteSize.mebibytes(64);
 
-    /** Indexes and filters take about 2% of a store with small rows. */
+    /** Indexes and filters take an estimated 2% of a store with small rows. */
     private static final int STORED_BYTES_PER_CACHED_BYTE = 32;
 
     /** The part of the block cache in which indexes and filters are not evicted by a scan. */

@@ -63,7 +63,7 @@ final class TableFiles {
         return run;
     }
 
-    /** Tables of almost {@link #SMALL_BYTES} fill a merge before there are enough of them. */
+    /** Returns true if the run has enough tables, or is so large that another table might exceed the merge limit. */
     private static boolean isWorthMerging(List<LiveFileMetaData> run) {
         return run.size() >= MIN_MERGED_TABLES
                 || run.stream().mapToLong(LiveFileMetaData::size).sum() > MAX_MERGED_BYTES - SMALL_BYTES;

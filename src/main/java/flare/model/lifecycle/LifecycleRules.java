@@ -32,10 +32,10 @@ public record LifecycleRules(List<LifecycleRule> rules, String minimumSize) {
 
     public static final String NO_MINIMUM_SIZE = "";
 
-    /** The AWS CLI's name for the minimum size. Flare's own lifecycle documents have an element of this name. */
+    /** The document field for the minimum object size of transitions. The name matches the AWS CLI's output. */
     public static final String MINIMUM_SIZE_FIELD = "TransitionDefaultMinimumObjectSize";
 
-    /** The value of that field for {@link #NO_MINIMUM_SIZE}. A document without the field keeps the stored value. */
+    /** The value of {@link #MINIMUM_SIZE_FIELD} that removes the minimum size. Omitting the field leaves it unchanged. */
     public static final String NO_MINIMUM_SIZE_VALUE = "none";
 
     private static final long MINIMUM_BYTES = 128 * 1024;
@@ -119,7 +119,7 @@ public record LifecycleRules(List<LifecycleRule> rules, String minimumSize) {
                 .max(Comparator.comparingInt(due -> StorageClasses.COLD.indexOf(due.action.storageClass())));
     }
 
-    /** Returns true if the minimum size does not apply. As in S3, a rule's size filter overrides it. */
+    /** Returns true if the transition has no minimum object size. As in S3, a size filter in the rule disables the minimum. */
     private boolean allowsSmallObjects(DueTransition due) {
         return due.rule.filter().isBySize()
                 || minimumSize.equals(NO_MINIMUM_SIZE)

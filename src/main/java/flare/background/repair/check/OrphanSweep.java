@@ -68,7 +68,7 @@ public final class OrphanSweep implements Worker {
     /** With the default interval, long passes start this many times their duration apart. */
     private static final int PERIOD_FACTOR = 10;
 
-    /** Limits the pause after a pass that was long only because it had to wait, such as for a node. */
+    /** Caps the pause between passes, because the duration of a pass includes time spent waiting for nodes. */
     private static final Duration MAX_PAUSE = Duration.ofDays(1);
 
     private static final class Visit {
