@@ -166,6 +166,9 @@ final class MetadataStateMachine extends BaseStateMachine {
     private void takeSnapshot(Position position) throws IOException {
         isTakingSnapshot = true;
         try {
+            if (taker.isIdle()) {
+                pace.begun();
+            }
             if (host.isStopping()) {
                 taker.finish(live.state());
             } else if (taker.advance(live.state())) {

@@ -29,6 +29,8 @@ final class SnapshotPace {
     private final LongSupplier nanoTime;
     private long entries;
     private long bytes;
+    private long entriesInSnapshot;
+    private long bytesInSnapshot;
     private volatile long notBeforeNanos;
     private Duration backoff = INITIAL_BACKOFF;
     private final AtomicInteger consecutiveFailures = new AtomicInteger();
@@ -75,9 +77,15 @@ final class SnapshotPace {
         return entries / multiple >= maxEntries || bytes / multiple >= maxBytes;
     }
 
+    /** Records that a snapshot begins now. Entries that are applied while it is verified count toward the next one. */
+    void begun() {
+        entriesInSnapshot = entries;
+        bytesInSnapshot = bytes;
+    }
+
     void taken() {
-        entries = 0;
-        bytes = 0;
+        entries -= entriesInSnapshot;
+        bytes -= bytesInSnapshot;
         consecutiveFailures.set(0);
         backoff = INITIAL_BACKOFF;
         notBeforeNanos = nanoTime.getAsLong();

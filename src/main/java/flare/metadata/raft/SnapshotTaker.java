@@ -29,6 +29,10 @@ final class SnapshotTaker {
         this.requestSnapshot = requestSnapshot;
     }
 
+    boolean isIdle() {
+        return pending.isEmpty();
+    }
+
     /** Begins a snapshot, or publishes one that has been verified. Returns false while a snapshot is unfinished. */
     boolean advance(ReplicatedState state) throws IOException {
         if (pending.isEmpty() && hasChanged(state)) {

@@ -57,13 +57,13 @@ class SnapshotsTest {
     void startupTakesASnapshotIfNoneIsReadableAndTheLogIsPurged() throws Exception {
         cluster.snapshotEntries = 100;
         RaftMetadata metadata = startReady();
-        int commands = 30_000;
-        for (int from = 0; from < commands; from += 5_000) {
-            create(metadata, from, 5_000);
+        int commands = 0;
+        // A snapshot at shutdown would not do, because Ratis may stop before it purges the log.
+        for (; !cluster.hasPurged(PEER); commands += 250) {
+            assertThat(commands).isLessThan(500_000);
+            create(metadata, commands, 250);
         }
         cluster.stop(PEER);
-        assertThat(LogFiles.firstIndex(group().resolve("current")).orElseThrow())
-                .isPositive();
         for (Path snapshot : snapshots(group().resolve("sm"))) {
             // Insert a character that is not a hexadecimal digit.
             Path digests = snapshot.resolve(SnapshotDigests.FILE);

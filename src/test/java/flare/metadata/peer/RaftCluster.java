@@ -3,13 +3,16 @@ package flare.metadata.peer;
 import flare.config.RaftSettings;
 import flare.config.SessionSettings;
 import flare.metadata.ChangeSignal;
+import flare.metadata.files.LogFiles;
 import flare.metadata.group.RaftTransport;
 import flare.metadata.raft.LiveState;
 import flare.metadata.raft.RatisNode;
 import flare.model.ByteSize;
 import flare.testing.FreePorts;
+import flare.util.io.DurableFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
@@ -166,6 +169,15 @@ public final class RaftCluster implements AutoCloseable {
 
     public Path directory(String peer) {
         return root.resolve(peer);
+    }
+
+    /** Returns true once the peer has purged the first segment of its log. */
+    public boolean hasPurged(String peer) throws IOException {
+        Path group = DurableFiles.children(directory(peer).resolve("raft")).stream()
+                .filter(Files::isDirectory)
+                .findFirst()
+                .orElseThrow();
+        return LogFiles.firstIndex(group.resolve("current")).orElse(0) > 0;
     }
 
     public Optional<String> leader() {

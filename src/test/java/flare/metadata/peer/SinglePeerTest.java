@@ -140,16 +140,17 @@ public class SinglePeerTest {
         cluster.snapshotEntries = 100;
         RaftMetadata metadata = startReady();
         // Long names fill segments of 1 MiB, and only closed segments can be purged.
-        for (int round = 0; round < 8; round++) {
-            createMany(metadata, round * 10_000, 10_000);
+        int commands = 0;
+        for (; !cluster.hasPurged(PEER); commands += 500) {
+            assertThat(commands).isLessThan(1_000_000);
+            createMany(metadata, commands, 500);
         }
         cluster.stop(PEER);
-        RaftMetadata again = startReady();
+        startReady();
         cluster.stop(PEER);
         startReady();
-        assertThat(states().ledger()).hasSize(80_000);
+        assertThat(states().ledger()).hasSize(commands);
         assertThat(logFiles()).noneMatch(name -> name.startsWith("log_0-"));
-        assertThat(again).isNotNull();
     }
 
     @Test

@@ -16,8 +16,19 @@ class SnapshotPaceTest {
             assertThat(pace.isDueAfter(1)).isFalse();
         }
         assertThat(pace.isDueAfter(1)).isTrue();
+        pace.begun();
         pace.taken();
         assertThat(pace.isDueAfter(999)).isFalse();
+        assertThat(pace.isDueAfter(1)).isTrue();
+    }
+
+    @Test
+    void countsEntriesAppliedDuringASnapshotTowardTheNextOne() {
+        assertThat(pace.isDueAfter(1000)).isTrue();
+        pace.begun();
+        assertThat(pace.isDueAfter(998)).isFalse();
+        pace.taken();
+        assertThat(pace.isDueAfter(1)).isFalse();
         assertThat(pace.isDueAfter(1)).isTrue();
     }
 
@@ -62,6 +73,7 @@ class SnapshotPaceTest {
                 expected = SnapshotPace.MAX_BACKOFF;
             }
         }
+        pace.begun();
         pace.taken();
         assertThat(pace.consecutiveFailures()).isZero();
         assertThat(pace.isDueAfter(1000)).isTrue();
