@@ -1,5 +1,7 @@
 package flare.metadata;
 
+import java.util.regex.Pattern;
+
 /**
  * The ids of local peers, which a process with {@code flare.disks} starts on its disks. Such an id consists of the
  * process's name, a tilde and eight random hexadecimal digits, as in {@code api-1~3f9a02c7}. Any other id belongs to a
@@ -8,6 +10,7 @@ package flare.metadata;
 public final class PeerIds {
 
     private static final int SUFFIX_LENGTH = 9;
+    private static final Pattern LOCAL = Pattern.compile(".+~[0-9a-f]{8}");
 
     private PeerIds() {}
 
@@ -16,7 +19,7 @@ public final class PeerIds {
     }
 
     public static boolean isLocal(String peer) {
-        return peer.matches(".+~[0-9a-f]{8}");
+        return LOCAL.matcher(peer).matches();
     }
 
     /** Returns the name of the process that runs a peer. All peers of a process share one session under this name. */

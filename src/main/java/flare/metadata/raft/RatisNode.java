@@ -96,7 +96,7 @@ public final class RatisNode implements CommandLog, AutoCloseable {
         this.threads = new ThreadGroup("raft-" + membership.id());
         this.votes = new Votes(directory, membership.identity(), this::division, this::allowsVote, failure);
         host.guardStorage(properties);
-        LogAppenders appenders = new LogAppenders();
+        LogAppenders appenders = new LogAppenders(System::nanoTime);
         this.server = RaftServer.newBuilder()
                 .setThreadGroup(threads)
                 .setServerId(membership.peer().getId())

@@ -2,6 +2,7 @@ package flare.metadata.ratis;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.StreamSupport;
@@ -9,12 +10,14 @@ import org.apache.ratis.grpc.server.GrpcLogAppender;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
+import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.raftlog.RaftLogIOException;
 import org.apache.ratis.statemachine.SnapshotInfo;
+import org.apache.ratis.util.AwaitForSignal;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -35,6 +38,8 @@ final class CatchUpAppender extends GrpcLogAppender {
 
     private static final Logger LOGGER = LoggerFactory.getLogger(CatchUpAppender.class);
     private static final Duration RETRY_DELAY = Duration.ofMillis(500);
+    /** A follower counts as serving reads for this long after it has asked for a read index. */
+    private static final Duration READER_PERIOD = Duration.ofSeconds(10);
 
     /** The next index according to the last rejection. */
     private volatile long probeIndex = RaftLog.INVALID_LOG_INDEX;
@@ -46,12 +51,19 @@ final class CatchUpAppender extends GrpcLogAppender {
     private boolean collecting;
 
     private final LogAppenders appenders;
+    private final WakeSignal wake = new WakeSignal(this);
+    private final AppendPace pace;
+    private volatile long readsUntilNanos;
+    /** True while the thread waits briefly to see whether the others commit an entry. New entries need not wake it. */
+    private volatile boolean watchesCommit;
     /** The index that a read on the follower waits for. */
     private final AtomicLong awaitedCommit = new AtomicLong(RaftLog.INVALID_LOG_INDEX);
 
     CatchUpAppender(RaftServer.Division server, LeaderState leader, FollowerInfo follower, LogAppenders appenders) {
         super(server, leader, follower);
         this.appenders = appenders;
+        this.pace = new AppendPace(appenders::nanoTime);
+        this.readsUntilNanos = appenders.nanoTime();
     }
 
     @Override
@@ -94,6 +106,55 @@ final class CatchUpAppender extends GrpcLogAppender {
                 snapshotChunks);
     }
 
+    SparePeers.Candidate candidate(RaftConfiguration conf) {
+        return new SparePeers.Candidate(
+                getFollowerId().toString(), conf.getPeer(getFollowerId()) != null, servesReads(), pace.appendNanos());
+    }
+
+    private boolean servesReads() {
+        return appenders.nanoTime() - readsUntilNanos < 0;
+    }
+
+    @Override
+    public AwaitForSignal getEventAwaitForSignal() {
+        return wake;
+    }
+
+    /** Ratis calls this for each new entry, commit and reply. */
+    @Override
+    public void notifyLogAppender() {
+        pace.acknowledged(getFollower().getMatchIndex());
+        if (!watchesCommit || servesReads() || getHeartbeatWaitTimeMs() <= 0) {
+            wake.signal();
+        }
+    }
+
+    @Override
+    public long getWaitTimeMs() {
+        // A signal must not be dropped between reading the state and choosing a long wait.
+        watchesCommit = false;
+        boolean isCommitted = getRaftLog().getLastCommittedIndex() >= lastIndex();
+        long delay = super.hasAppendEntries() ? delayNanos() : 0;
+        watchesCommit = delay > 0 && !isCommitted;
+        long millis = super.getWaitTimeMs();
+        return delay > 0 ? Math.min(millis, Math.ceilDiv(delay, TimeUnit.MILLISECONDS.toNanos(1))) : millis;
+    }
+
+    private long delayNanos() {
+        if (servesReads()
+                || isProbing()
+                || !isMember()
+                || !appenders.isSpare(getServer(), getFollowerId().toString())) {
+            return 0;
+        }
+        return pace.delayNanos(
+                getFollower().getNextIndex(), lastIndex(), getRaftLog().getLastCommittedIndex());
+    }
+
+    private long lastIndex() {
+        return getRaftLog().getNextIndex() - 1;
+    }
+
     @Override
     public Iterable<InstallSnapshotRequestProto> newInstallSnapshotRequests(String requestId, SnapshotInfo snapshot) {
         Iterable<InstallSnapshotRequestProto> requests = super.newInstallSnapshotRequests(requestId, snapshot);
@@ -114,6 +175,7 @@ final class CatchUpAppender extends GrpcLogAppender {
      * not advance its commit index then.
      */
     void announceCommit(long index) {
+        readsUntilNanos = appenders.nanoTime() + READER_PERIOD.toNanos();
         if (getFollower().getCommitIndex() < index) {
             awaitedCommit.accumulateAndGet(index, Math::max);
             notifyLogAppender();
@@ -136,7 +198,7 @@ final class CatchUpAppender extends GrpcLogAppender {
 
     @Override
     public boolean hasAppendEntries() {
-        return !awaitsProbe() && super.hasAppendEntries();
+        return !awaitsProbe() && super.hasAppendEntries() && delayNanos() == 0;
     }
 
     /** Ratis stops collecting entries when this time has halved, and discards them unless it is positive. */
@@ -153,8 +215,12 @@ final class CatchUpAppender extends GrpcLogAppender {
         if (heartbeat || getHeartbeatWaitTimeMs() <= 0) {
             return super.newAppendEntriesRequest(callId, true);
         }
-        AppendEntriesRequestProto request = awaitsProbe() ? null : collect(callId);
-        return request != null && request.getEntriesCount() > 1 && isProbing()
+        AppendEntriesRequestProto request = hasAppendEntries() ? collect(callId) : null;
+        if (request == null || request.getEntriesCount() == 0) {
+            return request;
+        }
+        pace.sent(lastIndex());
+        return isProbing()
                 ? request.toBuilder()
                         .clearEntries()
                         .addEntries(request.getEntries(0))

@@ -80,7 +80,10 @@ class CatchUpAppenderTest {
     void announcesACommitOnceTheFollowerHasTheEntry() throws IOException {
         try (RaftServer server = start(current, LAST_TERM, 1)) {
             CatchUpAppender appender = new CatchUpAppender(
-                    server.getDivision(group.getGroupId()), fakeLeader(), emptyFollower(() -> {}), new LogAppenders());
+                    server.getDivision(group.getGroupId()),
+                    fakeLeader(),
+                    emptyFollower(() -> {}),
+                    new LogAppenders(System::nanoTime));
 
             appender.announceCommit(2);
 
@@ -97,7 +100,10 @@ class CatchUpAppenderTest {
     void waitsForTheNextHeartbeatIfItHasNoStreamAndNoEntries() throws IOException {
         try (RaftServer server = start(current, LAST_TERM, 1)) {
             CatchUpAppender appender = new CatchUpAppender(
-                    server.getDivision(group.getGroupId()), fakeLeader(), emptyFollower(() -> {}), new LogAppenders());
+                    server.getDivision(group.getGroupId()),
+                    fakeLeader(),
+                    emptyFollower(() -> {}),
+                    new LogAppenders(System::nanoTime));
 
             nextIndex = COMMON_ENTRIES + 1;
 

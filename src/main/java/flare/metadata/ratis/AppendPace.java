@@ -1,0 +1,70 @@
+package flare.metadata.ratis;
+
+import java.time.Duration;
+import java.util.function.LongSupplier;
+
+/** Measures how long one follower takes to append entries, and decides how long they wait if it is a spare peer. */
+final class AppendPace {
+
+    static final Duration MAX_DELAY = Duration.ofMillis(200);
+    static final int MAX_BACKLOG = 64;
+    /** A spare peer steps in when a commit takes this many times as long as its own appends. */
+    static final int PATIENCE = 2;
+
+    private static final long MIN_PATIENCE_NANOS = Duration.ofMillis(2).toNanos();
+    private static final int AVERAGED_APPENDS = 8;
+    private static final long NONE = Long.MAX_VALUE;
+
+    private final LongSupplier nanoTime;
+    private long averageNanos;
+    private long sentNanos;
+    private long timedIndex = NONE;
+    private long timedSinceNanos;
+    private long watchedIndex = -1;
+    private long watchedUntilNanos;
+
+    AppendPace(LongSupplier nanoTime) {
+        this.nanoTime = nanoTime;
+        sentNanos = nanoTime.getAsLong() - MAX_DELAY.toNanos();
+        watchedUntilNanos = sentNanos;
+    }
+
+    /** @param lastIndex the end of the leader's log, so that a follower that is catching up counts as slow */
+    synchronized void sent(long lastIndex) {
+        sentNanos = nanoTime.getAsLong();
+        if (timedIndex == NONE) {
+            timedIndex = lastIndex;
+            timedSinceNanos = sentNanos;
+        }
+    }
+
+    synchronized void acknowledged(long matchIndex) {
+        if (matchIndex >= timedIndex) {
+            long nanos = Math.min(nanoTime.getAsLong() - timedSinceNanos, MAX_DELAY.toNanos());
+            averageNanos += (nanos - averageNanos) / AVERAGED_APPENDS;
+            timedIndex = NONE;
+        }
+    }
+
+    /** Returns the usual time of an append, or the time of the pending one if that is longer. */
+    synchronized long appendNanos() {
+        return timedIndex == NONE ? averageNanos : Math.max(averageNanos, nanoTime.getAsLong() - timedSinceNanos);
+    }
+
+    /** Returns the time until the entries from {@code nextIndex} on must be sent or checked again, or 0 if they are due. */
+    synchronized long delayNanos(long nextIndex, long lastIndex, long committedIndex) {
+        long now = nanoTime.getAsLong();
+        if (lastIndex - nextIndex >= MAX_BACKLOG) {
+            return 0;
+        }
+        long due = Math.max(0, sentNanos + MAX_DELAY.toNanos() - now);
+        if (committedIndex >= lastIndex) {
+            return due;
+        }
+        if (committedIndex >= watchedIndex) {
+            watchedIndex = lastIndex;
+            watchedUntilNanos = now + Math.max(MIN_PATIENCE_NANOS, PATIENCE * averageNanos);
+        }
+        return Math.clamp(watchedUntilNanos - now, 0, due);
+    }
+}
