@@ -13,6 +13,7 @@ import shutil
 import subprocess
 import sys
 import tempfile
+from collections.abc import Iterator
 from dataclasses import dataclass
 from typing import Any
 
@@ -99,15 +100,24 @@ def compare_deployments(work: str, table: Any, bench: Any, options: Options) -> 
         if not (rows := deployment.build_rows(row_names)):
             continue
         print(f"bench: {deployment.title}", file=sys.stderr, flush=True)
-        with Processes(tempfile.mkdtemp(dir=work)) as processes:
-            clients, servers = Clients(processes.work, bench, options), Servers(processes, bench, options, peers)
-            with network_namespace(ALL_HOSTS) if deployment.machines > 1 else contextlib.nullcontext():
-                for command in deployment.network_commands:
-                    subprocess.run(command.split(), check=True)
-                comparison = Comparison(bench, options, clients, DeploymentServers(servers, deployment).start())
-                table.fact(f"== {deployment.title} ==", "")
-                comparison.measure(table, rows, WARM_UP_SECONDS)
-                comparison.report_memory(table)
+        with start_deployment(work, bench, options, deployment, peers) as (servers, services):
+            comparison = Comparison(bench, options, Clients(servers.servers.processes.work, bench, options), services)
+            table.fact(f"== {deployment.title} ==", "")
+            comparison.measure(table, rows, WARM_UP_SECONDS)
+            comparison.report_memory(table)
+
+
+@contextlib.contextmanager
+def start_deployment(
+    work: str, bench: Any, options: Options, deployment: Deployment, peers: list[str]
+) -> Iterator[tuple[DeploymentServers, list[Service]]]:
+    with Processes(tempfile.mkdtemp(dir=work)) as processes:
+        # This may install the peers, which is not possible within the namespace.
+        servers = DeploymentServers(Servers(processes, bench, options, peers), deployment)
+        with network_namespace(ALL_HOSTS) if deployment.machines > 1 else contextlib.nullcontext():
+            for command in deployment.network_commands:
+                subprocess.run(command.split(), check=True)
+            yield servers, servers.start()
 
 
 class DeploymentServers:

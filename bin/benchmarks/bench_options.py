@@ -34,14 +34,16 @@ def add_arguments(parser: argparse.ArgumentParser, home: str) -> None:
     group.add_argument("--rows", help="such as put-64m,get-16k; put selects all rows that start with put (default: all)")
     group.add_argument("--deployments", help="of one-disk, six-disks and cluster-default, -plain, -https and -limited (default: all)")
     group.add_argument("--peers", help="such as minio,garage, or none (default: all)")
-    group.add_argument("--clients", help="of plain, chunked and warp; not for erasure (default: all, but warp only if WARP is set)")
+    group.add_argument(
+        "--clients", help="of plain, chunked and warp (only if WARP is set), or for tools of curl, aws and rclone"
+    )
     group.add_argument(
         "--flare", metavar="DIR", type=find_launcher, default=home, help="measure this checkout, unpacked package or launcher"
     )
     group.add_argument("--baseline", metavar="DIR", type=find_launcher, help="also measure this checkout or unpacked package")
     group.add_argument("--seconds", type=int, help="the duration of one measurement")
     group.add_argument(
-        "--warm-up", metavar="SECONDS", type=int, help="the total warm-up of each Flare in peers, cluster-peers and deployments"
+        "--warm-up", metavar="SECONDS", type=int, help="the total warm-up of each Flare in peers, cluster-peers, deployments and tools"
     )
     group.add_argument("--smoke", action="store_true", help="use few objects and short times, to test the benchmark itself")
 

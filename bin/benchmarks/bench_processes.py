@@ -18,7 +18,7 @@ from typing import Any
 TIMEOUT_SECONDS = 180
 STOP_SECONDS = 10
 POLL_SECONDS = 0.05
-PACKAGES = {"minio": "minio-server", "weed": "seaweedfs", "garage": "garage", "rclone": "rclone"}
+PACKAGES = {"minio": "minio-server", "weed": "seaweedfs", "garage": "garage", "rclone": "rclone", "aws": "awscli"}
 CLONE_NEWNET = 0x40000000
 # From the range that RFC 2544 reserves for benchmarks.
 NAMESPACE_ADDRESS = "198.18.0.1"
