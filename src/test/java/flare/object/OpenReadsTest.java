@@ -21,6 +21,7 @@ import flare.model.NodeId;
 import flare.model.ObjectKey;
 import flare.object.ObjectService.ObjectRead;
 import flare.object.ObjectService.VersionRef;
+import flare.util.memory.MemoryBudget;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -107,6 +108,29 @@ class OpenReadsTest extends ReadFixture {
         await().during(Duration.ofMillis(80))
                 .until(() -> flare.node(1).readsStarted.get() <= 3);
         stuck.shutdown();
+    }
+
+    @Test
+    void opensSeveralChunksAheadOnlyWhileMemoryIsPlentiful() {
+        ObjectFixture flare = empty(1, 1, ObjectFixture.withReadAhead(3));
+        flare.put(randomBytes(2, 12 * CHUNK_BYTES));
+        MemoryBudget heap = flare.environment.heap();
+
+        assertOpens(flare, 4);
+        await().until(() -> heap.reserved() == 0);
+        try (var _ = heap.reserve(heap.limit() / 4)) {
+            assertOpens(flare, 2);
+        }
+    }
+
+    private static void assertOpens(ObjectFixture flare, int chunks) {
+        int before = flare.node(1).readsStarted.get();
+        UniqueKillSwitch stuck = takeOnePiece(flare);
+        await().during(Duration.ofMillis(80))
+                .untilAsserted(() ->
+                        assertThat(flare.node(1).readsStarted.get() - before).isBetween(chunks, chunks + 1));
+        stuck.shutdown();
+        assertNothingHeld(flare);
     }
 
     @Test

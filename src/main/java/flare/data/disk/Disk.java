@@ -103,6 +103,9 @@ public interface Disk {
             return Optional.empty();
         }
 
+        /** Starts reading the range into the page cache, if the file system supports that. Never fails. */
+        default void prefetch(long position, long length) {}
+
         long size() throws IOException;
 
         void sync() throws IOException;

@@ -321,6 +321,11 @@ public final class FailStopDisk implements Disk {
         }
 
         @Override
+        public void prefetch(long position, long length) {
+            file.prefetch(position, length);
+        }
+
+        @Override
         public long size() throws IOException {
             return file.size();
         }

@@ -218,6 +218,13 @@ public final class LocalDisk implements Disk {
         }
 
         @Override
+        public void prefetch(long position, long length) {
+            if (isOnLocalFileSystem(path)) {
+                Prefetch.start(channel, position, length);
+            }
+        }
+
+        @Override
         public long size() throws IOException {
             return channel.size();
         }

@@ -30,6 +30,8 @@ final class ChunkReader implements Closeable {
     /** The number of blocks per read, large enough to amortize the handoff between threads. */
     static final int PIECE_BLOCKS = 4;
 
+    private static final int MAX_PREFETCH_BYTES = 8 * 1024 * 1024;
+
     private final Disk.DiskFile file;
     private final Header header;
     private final Footer footer;
@@ -150,9 +152,12 @@ final class ChunkReader implements Closeable {
         return bytes;
     }
 
-    /** Enables {@link #readIfCached}, provided that the file is in the page cache from the given block on. */
-    void checkCache(int firstBlock) {
+    /** Enables {@link #readIfCached} if the rest of the file is in the page cache, and otherwise prefetches the blocks. */
+    void prepareStream(int firstBlock, int blocks) {
         cached = file.cachedPages(position(firstBlock));
+        if (cached.isEmpty()) {
+            file.prefetch(position(firstBlock), Math.min(length(firstBlock, blocks), MAX_PREFETCH_BYTES));
+        }
     }
 
     boolean isCached() {

@@ -75,7 +75,7 @@ final class ChunkReads {
             reader.close();
             return CopyContent.buffered(length, reader.crcs(), ByteString.fromArrayUnsafe(bytes));
         }
-        reader.checkCache(from);
+        reader.prepareStream(from, to - from);
         return new CopyContent(
                 length,
                 reader.crcs(),

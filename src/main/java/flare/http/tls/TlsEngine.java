@@ -200,8 +200,11 @@ final class TlsEngine {
     }
 
     private SSLEngineResult trackHandshake(SSLEngineResult result) throws SSLException {
-        boolean open = !engine.isInboundDone() && !engine.isOutboundDone();
-        if (handshaken && open && !isTls13() && isHandshaking(result.getHandshakeStatus(), false)) {
+        if (handshaken
+                && isHandshaking(result.getHandshakeStatus(), false)
+                && !engine.isInboundDone()
+                && !engine.isOutboundDone()
+                && !isTls13()) {
             // Renegotiation costs the server far more than the client, which allows denial of service.
             engine.closeOutbound();
             throw new SSLException("TLS renegotiation is not allowed");

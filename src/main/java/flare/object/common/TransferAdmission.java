@@ -42,18 +42,25 @@ public final class TransferAdmission {
 
     private static final long MIN_DOWNLOAD_BYTES = 128 * 1024;
 
+    /** Estimated memory of a chunk that another process has begun to send. */
+    private static final long OPEN_CHUNK_BYTES = 512 * 1024;
+
+    private static final int READ_AHEAD_SHARE_DIVISOR = 32;
+
     /** Large transfers must leave 1/16 of the heap budget free for small requests and for sending error responses. */
     private static final int CONNECTION_SHARE_DIVISOR = 16;
 
     private final MemoryBudget heap;
     private final MemoryBudget downloads;
     private final MemoryBudget hashQueues;
+    private final MemoryBudget readAhead;
     private final CodingMemory coding;
 
     public TransferAdmission(MemoryBudget heap, ByteSize downloadLimit) {
         this.heap = heap;
         this.downloads = heap.child(downloadLimit);
         this.hashQueues = heap.child(new ByteSize(heap.limit() / HASH_QUEUE_SHARE_DIVISOR));
+        this.readAhead = heap.child(new ByteSize(heap.limit() / READ_AHEAD_SHARE_DIVISOR));
         this.coding = new CodingMemory(heap, heap.limit() / CONNECTION_SHARE_DIVISOR);
     }
 
@@ -68,9 +75,18 @@ public final class TransferAdmission {
      * the body is too short to benefit, or if memory is scarce.
      */
     public Optional<Reservation> tryReserveHashQueue(Optional<Long> length) {
-        return length.orElse(Long.MAX_VALUE) > MAX_UPLOAD_BYTES && heap.reserved() < heap.limit() / 4
+        return length.orElse(Long.MAX_VALUE) > MAX_UPLOAD_BYTES && hasSpareMemory()
                 ? hashQueues.tryReserve(HASH_QUEUE_BYTES, 0)
                 : Optional.empty();
+    }
+
+    /** Reserves memory for the further chunks that an admitted download opens ahead. Returns empty if memory is scarce. */
+    public Optional<Reservation> tryReserveReadAhead(int chunks) {
+        return hasSpareMemory() ? readAhead.tryReserve(chunks * OPEN_CHUNK_BYTES, 0) : Optional.empty();
+    }
+
+    private boolean hasSpareMemory() {
+        return heap.reserved() < heap.limit() / 4;
     }
 
     /** Reserves memory for a download, or throws SLOW_DOWN. */

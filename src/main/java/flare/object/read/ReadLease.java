@@ -4,9 +4,11 @@ import flare.metadata.Session.Pin;
 import flare.object.common.ObjectMetrics;
 import flare.util.memory.MemoryBudget.Reservation;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Stream;
 import org.apache.pekko.actor.Cancellable;
 import org.jspecify.annotations.Nullable;
 
@@ -23,6 +25,8 @@ final class ReadLease {
 
     private volatile Cancellable expiry = Cancellable.alreadyCancelled();
     private volatile @Nullable Reservation memory;
+    private volatile @Nullable Reservation readAheadMemory;
+    private volatile int readAhead = 1;
 
     private final AtomicReference<@Nullable Reconstruction> reconstruction = new AtomicReference<>();
 
@@ -45,6 +49,17 @@ final class ReadLease {
     /** Takes ownership of the download's memory reservation. Must be called before the lease can be closed. */
     void hold(Reservation reservation) {
         memory = reservation;
+    }
+
+    /** Takes ownership of the memory for reading several chunks ahead. Must be called before the lease can be closed. */
+    void allowReadAhead(int chunks, Reservation reservation) {
+        readAhead = chunks;
+        readAheadMemory = reservation;
+    }
+
+    /** Returns the number of chunks that the download has the memory to open ahead. */
+    int readAhead() {
+        return readAhead;
     }
 
     /** Takes ownership of the current stripe's reconstruction, and closes that of the previous stripe. */
@@ -106,10 +121,7 @@ final class ReadLease {
     private void release() {
         pin.close();
         metrics.reads.decrementAndGet();
-        Reservation reservation = memory;
-        if (reservation != null) {
-            reservation.close();
-        }
+        Stream.of(memory, readAheadMemory).filter(Objects::nonNull).forEach(Reservation::close);
         for (ChunkRangeRead read : List.copyOf(ahead)) {
             if (ahead.remove(read)) {
                 read.discard();

@@ -115,7 +115,7 @@ public final class ReadPath {
         Segment whole = new Segment.Chunks(List.of(new Extent.Slice(blob, 0, size)), List.of());
         return CompletableFuture.completedFuture(whole)
                 .thenCompose(segment -> {
-                    lease.hold(admission.admitDownload(size));
+                    admit(lease, size);
                     SegmentReader reader = new SegmentReader(context, keys, lease, Optional.empty());
                     return consumer.apply(Source.lazyCompletionStageSource(
                                     () -> reader.open(segment, List.of(), true).thenApply(SegmentReader.Opened::bytes))
@@ -129,7 +129,7 @@ public final class ReadPath {
     public CompletionStage<ByteString> readStored(Extent.Slice range) {
         ReadLease lease = new ReadLease(environment.metadata().session().pin(), metrics);
         return Futures.attempt(() -> {
-                    lease.hold(admission.admitDownload(range.length()));
+                    admit(lease, range.length());
                     return new SegmentReader(context, keys, lease, Optional.empty())
                             .open(new Segment.Chunks(List.of(range), List.of()), List.of(), true);
                 })
@@ -170,7 +170,7 @@ public final class ReadPath {
         }
         ByteRange wanted = range.orElseGet(() -> new ByteRange(0, info.size()));
         StoredContent.Extents content = (StoredContent.Extents) opened.content();
-        lease.hold(admission.admitDownload(wanted.length()));
+        admit(lease, wanted.length());
         List<Segment> segments = Segment.of(content.extents(), wanted);
         SegmentReader segmentReader = new SegmentReader(context, keys, lease, customerKey);
         return segmentReader.open(segments.get(0), content.firstChunks(), true).thenApply(first -> {
@@ -190,6 +190,15 @@ public final class ReadPath {
             lease.expireWith(scheduleExpiry(lease));
             return new ObjectRead(info, range, bytes.via(guard), Optional.empty());
         });
+    }
+
+    /** Reserves the download's memory, or throws SLOW_DOWN. That covers one chunk ahead; more are optional. */
+    private void admit(ReadLease lease, long length) {
+        lease.hold(admission.admitDownload(length));
+        int chunks = environment.settings().readAhead();
+        if (chunks > 1 && length > SegmentReader.MAX_BUFFERED_BYTES) {
+            admission.tryReserveReadAhead(chunks - 1).ifPresent(memory -> lease.allowReadAhead(chunks, memory));
+        }
     }
 
     private boolean isUnderPressure() {

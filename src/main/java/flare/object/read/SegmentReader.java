@@ -36,7 +36,7 @@ import org.apache.pekko.util.ByteString;
  */
 final class SegmentReader {
 
-    private static final int MAX_BUFFERED_BYTES = 1024 * 1024;
+    static final int MAX_BUFFERED_BYTES = 1024 * 1024;
     private static final int MAX_BUFFERED_RANGES = 8;
     /** The size limit for a result without a stream. Only a stream keeps memory reserved while a slow client reads. */
     private static final int MAX_UNRESERVED_BYTES = 256 * 1024;
@@ -146,7 +146,7 @@ final class SegmentReader {
     }
 
     private Source<ByteString, NotUsed> withReadAhead(ChunkRangeRead first, Source<ChunkRangeRead, NotUsed> rest) {
-        int readAhead = environment.settings().readAhead();
+        int readAhead = Math.min(environment.settings().readAhead(), lease.readAhead());
         Source<ChunkRangeRead, NotUsed> reads = readAhead == 0
                 ? Source.single(first).concatLazy(rest)
                 : Source.single(first)

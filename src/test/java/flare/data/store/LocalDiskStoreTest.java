@@ -5,12 +5,15 @@ import static flare.data.store.StoreFixture.bytes;
 import static flare.data.store.StoreFixture.chunk;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import flare.data.DataNode.CopyContent;
 import flare.data.DataNode.CopyReceipt;
 import flare.data.DataNode.DiskState;
 import flare.data.DataNodeException;
 import flare.data.DataNodeException.Kind;
+import flare.data.disk.CachedPages;
 import flare.data.disk.Disk;
 import flare.data.disk.LocalDisk;
 import flare.data.disk.UnprivilegedDisk;
@@ -22,6 +25,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Clock;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -121,6 +125,28 @@ class LocalDiskStoreTest {
                         DataNodeException.class, e -> assertThat(e.kind()).isEqualTo(Kind.CORRUPT));
         assertThat(received.stream().mapToInt(ByteString::size).sum()).isLessThanOrEqualTo(corruptOffset);
         assertThat(layout.file(CHUNK)).exists();
+    }
+
+    @Test
+    void loadsAChunkIntoThePageCacheAsSoonAsItIsOpened() throws IOException {
+        byte[] content = bytes(new Random(4), 4 * 1024 * 1024);
+        await(StoreFixture.source(content, 100_000)
+                .runWith(store.write(CHUNK, WriteSpec.upload(content.length)), fixture.system));
+        try (Disk.DiskFile file = new LocalDisk().open(layout.file(CHUNK))) {
+            assumeTrue(isCached(file, file.size() - 1), "needs mincore and a local Linux file system");
+            assumeFalse(isCached(file, 0), "needs direct I/O");
+
+            CopyContent unread = await(store.read(CHUNK, 0, Integer.MAX_VALUE));
+
+            Awaitility.await().atMost(Duration.ofSeconds(30)).until(() -> isCached(file, 0));
+            unread.bytes().runWith(Sink.cancelled(), fixture.system);
+        }
+    }
+
+    private static boolean isCached(Disk.DiskFile file, long from) {
+        Optional<CachedPages> pages = file.cachedPages(from);
+        pages.ifPresent(CachedPages::close);
+        return pages.isPresent();
     }
 
     @Test

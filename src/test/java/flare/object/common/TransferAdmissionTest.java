@@ -66,6 +66,13 @@ class TransferAdmissionTest {
     }
 
     @Test
+    void grantsFurtherReadAheadOnlyWhileMemoryIsPlentiful() {
+        admission.tryReserveReadAhead(2).orElseThrow().close();
+        heap.reserve(heap.limit() / 4);
+        assertThat(admission.tryReserveReadAhead(2)).isEmpty();
+    }
+
+    @Test
     void defaultHeapHasSevenHashQueues() {
         for (int upload = 0; upload < 7; upload++) {
             assertThat(admission.tryReserveHashQueue(LARGE)).isPresent();
