@@ -35,7 +35,7 @@
     <rocksdb.version>11.14.0</rocksdb.version>
     <hash4j.version>0.32.0</hash4j.version>
     <micrometer.version>1.18.1</micrometer.version>
-    <nimbus.version>10.11.2</nimbus.version>
+    <nimbus.version>11.0</nimbus.version>
     <bouncycastle.version>1.87</bouncycastle.version>
     <errorprone.version>2.54.0</errorprone.version>
     <nullaway.version>0.14.4</nullaway.version>
@@ -211,7 +211,7 @@
       <!-- The LDAP client. A program that embeds Flare needs it only if it sets flare.ldap. -->
       <groupId>com.unboundid</groupId>
       <artifactId>unboundid-ldapsdk</artifactId>
-      <version>7.0.6</version>
+      <version>7.0.7</version>
       <optional>true</optional>
     </dependency>
 
