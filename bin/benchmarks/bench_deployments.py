@@ -90,13 +90,14 @@ def select_deployments(options: Options) -> tuple[list[Deployment], list[str], l
     deployments = [DEPLOYMENTS[name] for name in select("--deployments", options.deployments, DEPLOYMENTS)]
     if any(deployment.https for deployment in deployments) and not shutil.which("openssl"):
         raise SystemExit("bench: cluster-https needs openssl. Install it, or select other deployments with --deployments.")
+    # The clusters run first, so that a missing permission for the namespace or its limit ends the run at once.
+    deployments.sort(key=lambda deployment: (not deployment.network_commands, -deployment.machines))
     return deployments, select("--rows", options.rows, ALL_ROWS), [PEERS[peer] for peer in select_peers(options, ("minio",))]
 
 
 def compare_deployments(work: str, table: Any, bench: Any, options: Options) -> None:
     deployments, row_names, peers = select_deployments(options)
-    # The clusters run first, so that a missing permission for the namespace or its limit ends the run at once.
-    for deployment in sorted(deployments, key=lambda deployment: (not deployment.network_commands, -deployment.machines)):
+    for deployment in deployments:
         if not (rows := deployment.build_rows(row_names)):
             continue
         print(f"bench: {deployment.title}", file=sys.stderr, flush=True)

@@ -34,9 +34,7 @@ def add_arguments(parser: argparse.ArgumentParser, home: str) -> None:
     group.add_argument("--rows", help="such as put-64m,get-16k; put selects all rows that start with put (default: all)")
     group.add_argument("--deployments", help="of one-disk, six-disks and cluster-default, -plain, -https and -limited (default: all)")
     group.add_argument("--peers", help="such as minio,garage, or none (default: all)")
-    group.add_argument(
-        "--clients", help="of plain, chunked and warp (only if WARP is set), or for tools of curl, aws and rclone"
-    )
+    group.add_argument("--clients", help="of plain, chunked and warp (only if WARP is set), or for tools of curl, aws and rclone")
     group.add_argument(
         "--flare", metavar="DIR", type=find_launcher, default=home, help="measure this checkout, unpacked package or launcher"
     )

@@ -33,7 +33,9 @@ WARM_UP_SECONDS = 70
 
 def select_tools(options: Options) -> tuple[list[str], list[str]]:
     """Returns the selected batches and tools."""
-    return select("--rows", options.rows or DEFAULT_BATCHES, BATCHES), select("--clients", options.clients, TOOLS)
+    return select("--rows", options.rows or ("300k" if options.smoke else DEFAULT_BATCHES), BATCHES), select(
+        "--clients", options.clients, TOOLS
+    )
 
 
 class Copier:
@@ -126,6 +128,7 @@ def compare_tools(work: str, table: Any, bench: Any, options: Options) -> None:
     deployments, _, peers = select_deployments(
         dataclasses.replace(options, deployments=options.deployments or DEFAULT_DEPLOYMENTS, rows=None)
     )
+    warm_up_seconds = (0 if options.smoke else WARM_UP_SECONDS) if options.warm_up is None else options.warm_up
     with Processes(tempfile.mkdtemp(dir=work)) as installations:
         programs = {tool: installations.find_program(tool) for tool in {"curl", *tools}}
         for deployment in deployments:
@@ -137,7 +140,7 @@ def compare_tools(work: str, table: Any, bench: Any, options: Options) -> None:
                 for service in services:
                     copier.create_bucket(service)
                     if service.admins:
-                        warm_up(copier, service, tools, batches, WARM_UP_SECONDS if options.warm_up is None else options.warm_up)
+                        warm_up(copier, service, tools, batches, warm_up_seconds)
                 for batch in batches:
                     for tool in tools:
                         measure(table, copier, services, tool, batch, options.rounds)

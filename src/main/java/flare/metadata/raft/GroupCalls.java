@@ -2,6 +2,7 @@ package flare.metadata.raft;
 
 import flare.metadata.Unavailable;
 import flare.metadata.ratis.CallIds;
+import flare.metadata.ratis.LogAppenders;
 import flare.metadata.ratis.RatisProperties;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
@@ -36,10 +37,17 @@ final class GroupCalls {
     private final ClientId client;
     private final LeaderClient others;
     private final Supplier<RaftConfiguration> conf;
+    private final LogAppenders appenders;
     private final CallIds callIds = new CallIds(System::nanoTime);
 
     GroupCalls(
-            RaftServer own, RaftGroupId group, ClientId client, LeaderClient others, Supplier<RaftConfiguration> conf) {
+            RaftServer own,
+            RaftGroupId group,
+            ClientId client,
+            LeaderClient others,
+            Supplier<RaftConfiguration> conf,
+            LogAppenders appenders) {
+        this.appenders = appenders;
         this.own = own;
         this.group = group;
         this.client = client;
@@ -73,6 +81,7 @@ final class GroupCalls {
     }
 
     void takeSnapshot() {
+        appenders.suspendBatching();
         SnapshotManagementRequest request = SnapshotManagementRequest.newCreate(
                 client, own.getId(), group, callIds.next(), RatisProperties.REQUEST_TIMEOUT.toMillis());
         var _ = own.snapshotManagementAsync(request).whenComplete((reply, failure) -> {

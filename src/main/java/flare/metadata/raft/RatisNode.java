@@ -122,7 +122,7 @@ public final class RatisNode implements CommandLog, AutoCloseable {
         this.commits = new CommitRecorder(directory, membership.identity(), division, local);
         this.rollbackWatch = new RollbackWatch(host.rollback(), commits, division, failure);
         this.leaderClient = new LeaderClient(clientId, properties, replicated.transport());
-        this.calls = new GroupCalls(server, groupId, clientId, leaderClient, division::conf);
+        this.calls = new GroupCalls(server, groupId, clientId, leaderClient, division::conf, appenders);
         this.readIndex = new ReadIndex(
                 new RatisGroup(own, division::get, calls::query, local, appenders),
                 ReadIndex.TIMEOUT,

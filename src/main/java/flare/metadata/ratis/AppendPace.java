@@ -11,7 +11,7 @@ final class AppendPace {
     /** A spare peer steps in when a commit takes this many times as long as its own appends. */
     static final int PATIENCE = 2;
 
-    private static final long MIN_PATIENCE_NANOS = Duration.ofMillis(2).toNanos();
+    private static final long MIN_PATIENCE_NANOS = Duration.ofMillis(5).toNanos();
     private static final int AVERAGED_APPENDS = 8;
     private static final long NONE = Long.MAX_VALUE;
 
@@ -22,11 +22,12 @@ final class AppendPace {
     private long timedSinceNanos;
     private long watchedIndex = -1;
     private long watchedUntilNanos;
+    private long seenIndex = -1;
+    private long quietAtNanos;
 
     AppendPace(LongSupplier nanoTime) {
         this.nanoTime = nanoTime;
         sentNanos = nanoTime.getAsLong() - MAX_DELAY.toNanos();
-        watchedUntilNanos = sentNanos;
     }
 
     /** @param lastIndex the end of the leader's log, so that a follower that is catching up counts as slow */
@@ -51,20 +52,20 @@ final class AppendPace {
         return timedIndex == NONE ? averageNanos : Math.max(averageNanos, nanoTime.getAsLong() - timedSinceNanos);
     }
 
-    /** Returns the time until the entries from {@code nextIndex} on must be sent or checked again, or 0 if they are due. */
+    /** Returns the time until the entries from {@code nextIndex} on must be checked again, or 0 if they are due. */
     synchronized long delayNanos(long nextIndex, long lastIndex, long committedIndex) {
         long now = nanoTime.getAsLong();
-        if (lastIndex - nextIndex >= MAX_BACKLOG) {
-            return 0;
-        }
-        long due = Math.max(0, sentNanos + MAX_DELAY.toNanos() - now);
-        if (committedIndex >= lastIndex) {
-            return due;
+        long patience = Math.max(MIN_PATIENCE_NANOS, PATIENCE * averageNanos);
+        if (lastIndex > seenIndex) {
+            seenIndex = lastIndex;
+            // A leadership transfer and a shutdown stop the writes, and then need all peers to be up to date.
+            quietAtNanos = now + 2 * patience;
         }
         if (committedIndex >= watchedIndex) {
             watchedIndex = lastIndex;
-            watchedUntilNanos = now + Math.max(MIN_PATIENCE_NANOS, PATIENCE * averageNanos);
+            watchedUntilNanos = now + patience;
         }
-        return Math.clamp(watchedUntilNanos - now, 0, due);
+        long due = Math.min(sentNanos + MAX_DELAY.toNanos() - now, quietAtNanos - now);
+        return lastIndex - nextIndex >= MAX_BACKLOG ? 0 : Math.max(0, Math.min(due, watchedUntilNanos - now));
     }
 }

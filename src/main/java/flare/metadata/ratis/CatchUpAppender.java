@@ -54,8 +54,8 @@ final class CatchUpAppender extends GrpcLogAppender {
     private final WakeSignal wake = new WakeSignal(this);
     private final AppendPace pace;
     private volatile long readsUntilNanos;
-    /** True while the thread waits briefly to see whether the others commit an entry. New entries need not wake it. */
-    private volatile boolean watchesCommit;
+    /** True while the thread waits for the next check of deferred entries. New entries need not wake it. */
+    private volatile boolean defers;
     /** The index that a read on the follower waits for. */
     private final AtomicLong awaitedCommit = new AtomicLong(RaftLog.INVALID_LOG_INDEX);
 
@@ -124,7 +124,7 @@ final class CatchUpAppender extends GrpcLogAppender {
     @Override
     public void notifyLogAppender() {
         pace.acknowledged(getFollower().getMatchIndex());
-        if (!watchesCommit || servesReads() || getHeartbeatWaitTimeMs() <= 0) {
+        if (!defers || servesReads() || getHeartbeatWaitTimeMs() <= 0) {
             wake.signal();
         }
     }
@@ -132,10 +132,9 @@ final class CatchUpAppender extends GrpcLogAppender {
     @Override
     public long getWaitTimeMs() {
         // A signal must not be dropped between reading the state and choosing a long wait.
-        watchesCommit = false;
-        boolean isCommitted = getRaftLog().getLastCommittedIndex() >= lastIndex();
+        defers = false;
         long delay = super.hasAppendEntries() ? delayNanos() : 0;
-        watchesCommit = delay > 0 && !isCommitted;
+        defers = delay > 0;
         long millis = super.getWaitTimeMs();
         return delay > 0 ? Math.min(millis, Math.ceilDiv(delay, TimeUnit.MILLISECONDS.toNanos(1))) : millis;
     }

@@ -56,6 +56,12 @@ public final class LogAppenders {
                 .toList();
     }
 
+    /** Sends deferred entries soon, so that they are not purged before a spare peer has them. */
+    public void suspendBatching() {
+        spares = new Spares(Set.of(), nanoTime() + CHOICE_PERIOD.toNanos());
+        running.values().forEach(appender -> appender.getEventAwaitForSignal().signal());
+    }
+
     /** Returns true if commits do not need this follower at present. None is spare during a membership change. */
     boolean isSpare(RaftServer.Division leader, String follower) {
         RaftConfiguration conf = leader.getRaftConf();

@@ -45,7 +45,7 @@ public final class TransferAdmission {
     /** Estimated memory of a chunk that another process has begun to send. */
     private static final long OPEN_CHUNK_BYTES = 512 * 1024;
 
-    private static final int READ_AHEAD_SHARE_DIVISOR = 32;
+    private static final int READ_AHEAD_SHARE_DIVISOR = 16;
 
     /** Large transfers must leave 1/16 of the heap budget free for small requests and for sending error responses. */
     private static final int CONNECTION_SHARE_DIVISOR = 16;
@@ -80,9 +80,19 @@ public final class TransferAdmission {
                 : Optional.empty();
     }
 
-    /** Reserves memory for the further chunks that an admitted download opens ahead. Returns empty if memory is scarce. */
-    public Optional<Reservation> tryReserveReadAhead(int chunks) {
-        return hasSpareMemory() ? readAhead.tryReserve(chunks * OPEN_CHUNK_BYTES, 0) : Optional.empty();
+    public record ReadAhead(int chunks, Reservation memory) {}
+
+    /**
+     * Lets an admitted download open up to this many chunks ahead, and at least one.
+     *
+     * @param areLocal true if this process stores the chunks, which then take no memory before they are read
+     */
+    public ReadAhead reserveReadAhead(int wanted, boolean areLocal) {
+        if (areLocal) {
+            return new ReadAhead(wanted, readAhead.reserve(0));
+        }
+        int further = Math.clamp(hasSpareMemory() ? readAhead.available() / OPEN_CHUNK_BYTES : 0, 0, wanted - 1);
+        return new ReadAhead(1 + further, readAhead.reserve(further * OPEN_CHUNK_BYTES));
     }
 
     private boolean hasSpareMemory() {

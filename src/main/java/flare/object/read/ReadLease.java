@@ -2,6 +2,7 @@ package flare.object.read;
 
 import flare.metadata.Session.Pin;
 import flare.object.common.ObjectMetrics;
+import flare.object.common.TransferAdmission;
 import flare.util.memory.MemoryBudget.Reservation;
 import java.util.List;
 import java.util.Objects;
@@ -52,9 +53,9 @@ final class ReadLease {
     }
 
     /** Takes ownership of the memory for reading several chunks ahead. Must be called before the lease can be closed. */
-    void allowReadAhead(int chunks, Reservation reservation) {
-        readAhead = chunks;
-        readAheadMemory = reservation;
+    void hold(TransferAdmission.ReadAhead granted) {
+        readAhead = granted.chunks();
+        readAheadMemory = granted.memory();
     }
 
     /** Returns the number of chunks that the download has the memory to open ahead. */

@@ -10,6 +10,7 @@ import flare.model.ByteRange;
 import flare.model.FlareException;
 import flare.model.KmsErrors;
 import flare.model.ObjectInfo;
+import flare.model.layout.ChunkRecord;
 import flare.object.CustomerKey;
 import flare.object.ObjectService.CopySource;
 import flare.object.ObjectService.ObjectRead;
@@ -115,7 +116,7 @@ public final class ReadPath {
         Segment whole = new Segment.Chunks(List.of(new Extent.Slice(blob, 0, size)), List.of());
         return CompletableFuture.completedFuture(whole)
                 .thenCompose(segment -> {
-                    admit(lease, size);
+                    admit(lease, size, List.of());
                     SegmentReader reader = new SegmentReader(context, keys, lease, Optional.empty());
                     return consumer.apply(Source.lazyCompletionStageSource(
                                     () -> reader.open(segment, List.of(), true).thenApply(SegmentReader.Opened::bytes))
@@ -129,7 +130,7 @@ public final class ReadPath {
     public CompletionStage<ByteString> readStored(Extent.Slice range) {
         ReadLease lease = new ReadLease(environment.metadata().session().pin(), metrics);
         return Futures.attempt(() -> {
-                    admit(lease, range.length());
+                    admit(lease, range.length(), List.of());
                     return new SegmentReader(context, keys, lease, Optional.empty())
                             .open(new Segment.Chunks(List.of(range), List.of()), List.of(), true);
                 })
@@ -170,7 +171,7 @@ public final class ReadPath {
         }
         ByteRange wanted = range.orElseGet(() -> new ByteRange(0, info.size()));
         StoredContent.Extents content = (StoredContent.Extents) opened.content();
-        admit(lease, wanted.length());
+        admit(lease, wanted.length(), content.firstChunks());
         List<Segment> segments = Segment.of(content.extents(), wanted);
         SegmentReader segmentReader = new SegmentReader(context, keys, lease, customerKey);
         return segmentReader.open(segments.get(0), content.firstChunks(), true).thenApply(first -> {
@@ -193,12 +194,18 @@ public final class ReadPath {
     }
 
     /** Reserves the download's memory, or throws SLOW_DOWN. That covers one chunk ahead; more are optional. */
-    private void admit(ReadLease lease, long length) {
+    private void admit(ReadLease lease, long length, List<ChunkRecord> firstChunks) {
         lease.hold(admission.admitDownload(length));
         int chunks = environment.settings().readAhead();
         if (chunks > 1 && length > SegmentReader.MAX_BUFFERED_BYTES) {
-            admission.tryReserveReadAhead(chunks - 1).ifPresent(memory -> lease.allowReadAhead(chunks, memory));
+            lease.hold(admission.reserveReadAhead(chunks, areLocal(firstChunks)));
         }
+    }
+
+    /** Judges the whole download by its first chunks. A cluster spreads those over its machines. */
+    private boolean areLocal(List<ChunkRecord> chunks) {
+        return !chunks.isEmpty()
+                && chunks.stream().flatMap(chunk -> chunk.nodes().stream()).allMatch(environment.dataNodes()::isLocal);
     }
 
     private boolean isUnderPressure() {

@@ -22,10 +22,25 @@ class AppendPaceTest {
     }
 
     @Test
-    void committedEntriesWaitForTheEndOfThePeriodOrAFullBatch() {
+    void entriesWaitForTheEndOfThePeriodWhileMoreKeepComing() {
         pace.sent(1);
-        now += MILLISECOND;
-        assertThat(pace.delayNanos(2, 9, 9)).isEqualTo(MAX_DELAY - MILLISECOND);
+        for (long last = 2; now < MAX_DELAY; last++, now += 5 * MILLISECOND) {
+            assertThat(pace.delayNanos(2, last, last)).isPositive();
+        }
+        assertThat(pace.delayNanos(2, 50, 50)).isZero();
+    }
+
+    @Test
+    void entriesAreDueSoonAfterTheWritesHaveStopped() {
+        pace.sent(1);
+        assertThat(pace.delayNanos(2, 9, 9)).isPositive();
+        now += 10 * MILLISECOND;
+        assertThat(pace.delayNanos(2, 9, 9)).isZero();
+    }
+
+    @Test
+    void aFullBatchIsDueAtOnce() {
+        pace.sent(1);
         long last = 2 + AppendPace.MAX_BACKLOG;
         assertThat(pace.delayNanos(2, last, last)).isZero();
     }

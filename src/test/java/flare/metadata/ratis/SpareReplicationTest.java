@@ -98,6 +98,13 @@ class SpareReplicationTest {
     }
 
     @Test
+    void spareVotersGetTheirEntriesBeforeASnapshot() {
+        appenders.suspendBatching();
+
+        await().atMost(LIMIT).until(() -> spare.stream().allMatch(this::isCurrent));
+    }
+
+    @Test
     void spareVotersStepInBeforeTheDelayIfTheOthersFail() throws Exception {
         for (RaftServer.Division peer : needed) {
             peer.getRaftServer().close();
@@ -106,7 +113,7 @@ class SpareReplicationTest {
 
         CompletableFuture<RaftClientReply> written = write();
 
-        await().atMost(LIMIT).until(() -> {
+        await().atMost(LIMIT).pollInterval(Duration.ofMillis(500)).until(() -> {
             now.updateAndGet(nanos -> Math.min(nanos + AppendPace.MAX_DELAY.toNanos() / 50, delayEnd - 1));
             return written.isDone();
         });

@@ -67,9 +67,15 @@ class TransferAdmissionTest {
 
     @Test
     void grantsFurtherReadAheadOnlyWhileMemoryIsPlentiful() {
-        admission.tryReserveReadAhead(2).orElseThrow().close();
+        assertThat(admission.reserveReadAhead(3, false).chunks()).isEqualTo(3);
+        TransferAdmission.ReadAhead rest = admission.reserveReadAhead(1_000, false);
+        assertThat(rest.chunks()).isBetween(10, 100);
+        assertThat(admission.reserveReadAhead(3, false).chunks()).isOne();
+
+        rest.memory().close();
         heap.reserve(heap.limit() / 4);
-        assertThat(admission.tryReserveReadAhead(2)).isEmpty();
+        assertThat(admission.reserveReadAhead(3, false).chunks()).isOne();
+        assertThat(admission.reserveReadAhead(3, true).chunks()).isEqualTo(3);
     }
 
     @Test
