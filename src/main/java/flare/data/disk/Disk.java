@@ -103,7 +103,7 @@ public interface Disk {
             return Optional.empty();
         }
 
-        /** Starts reading the range into the page cache, if the file system supports that. Never fails. */
+        /** Starts reading the range into the page cache, if the file system supports that. Ignores I/O errors. */
         default void prefetch(long position, long length) {}
 
         long size() throws IOException;

@@ -8,10 +8,10 @@ final class AppendPace {
 
     static final Duration MAX_DELAY = Duration.ofMillis(200);
     static final int MAX_BACKLOG = 64;
-    /** A spare peer steps in when a commit takes this many times as long as its own appends. */
-    static final int PATIENCE = 2;
+    /** The commit timeout, as a multiple of the average append time. After it, a spare peer gets its entries at once. */
+    static final int TIMEOUT_FACTOR = 2;
 
-    private static final long MIN_PATIENCE_NANOS = Duration.ofMillis(5).toNanos();
+    private static final long MIN_TIMEOUT_NANOS = Duration.ofMillis(5).toNanos();
     private static final int AVERAGED_APPENDS = 8;
     private static final long NONE = Long.MAX_VALUE;
 
@@ -55,15 +55,15 @@ final class AppendPace {
     /** Returns the time until the entries from {@code nextIndex} on must be checked again, or 0 if they are due. */
     synchronized long delayNanos(long nextIndex, long lastIndex, long committedIndex) {
         long now = nanoTime.getAsLong();
-        long patience = Math.max(MIN_PATIENCE_NANOS, PATIENCE * averageNanos);
+        long timeout = Math.max(MIN_TIMEOUT_NANOS, TIMEOUT_FACTOR * averageNanos);
         if (lastIndex > seenIndex) {
             seenIndex = lastIndex;
             // A leadership transfer and a shutdown stop the writes, and then need all peers to be up to date.
-            quietAtNanos = now + 2 * patience;
+            quietAtNanos = now + 2 * timeout;
         }
         if (committedIndex >= watchedIndex) {
             watchedIndex = lastIndex;
-            watchedUntilNanos = now + patience;
+            watchedUntilNanos = now + timeout;
         }
         long due = Math.min(sentNanos + MAX_DELAY.toNanos() - now, quietAtNanos - now);
         return lastIndex - nextIndex >= MAX_BACKLOG ? 0 : Math.max(0, Math.min(due, watchedUntilNanos - now));

@@ -28,12 +28,11 @@ final class SparePeers {
                 spare.add(follower);
             }
         }
-        // A voter that gets every entry anyway is replaced only if a commit would be faster with a spare one stepping
-        // in.
+        // Prefer voters that get every entry anyway, unless they are slower than a spare voter plus its timeout.
         List<Candidate> majority = followers.stream()
                 .filter(Candidate::votes)
                 .sorted(Comparator.comparingLong(
-                        voter -> voter.appendNanos * (spare.contains(voter) ? AppendPace.PATIENCE + 1 : 1)))
+                        voter -> voter.appendNanos * (spare.contains(voter) ? AppendPace.TIMEOUT_FACTOR + 1 : 1)))
                 .limit(voters / 2)
                 .toList();
         spare.removeAll(majority);

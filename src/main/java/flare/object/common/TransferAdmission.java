@@ -83,7 +83,7 @@ public final class TransferAdmission {
     public record ReadAhead(int chunks, Reservation memory) {}
 
     /**
-     * Lets an admitted download open up to this many chunks ahead, and at least one.
+     * Reserves memory for the read-ahead of an admitted download. Grants between one and {@code wanted} chunks.
      *
      * @param areLocal true if this process stores the chunks, which then take no memory before they are read
      */

@@ -48,14 +48,14 @@ class AppendPaceTest {
     @Test
     void anEntryIsDueIfTheOthersDoNotCommitItWithinTwiceTheUsualTime() {
         append(100, 10 * MILLISECOND);
-        long patience = pace.delayNanos(101, 101, 100);
-        assertThat(patience).isCloseTo(20 * MILLISECOND, within(MILLISECOND));
+        long timeout = pace.delayNanos(101, 101, 100);
+        assertThat(timeout).isCloseTo(20 * MILLISECOND, within(MILLISECOND));
 
-        now += patience;
+        now += timeout;
         assertThat(pace.delayNanos(101, 102, 101))
                 .as("the first one was committed")
-                .isEqualTo(patience);
-        now += patience;
+                .isEqualTo(timeout);
+        now += timeout;
         assertThat(pace.delayNanos(101, 103, 101)).isZero();
     }
 
